@@ -123,6 +123,14 @@ export const noticeCodes = {
       'A server is rejecting connections from another server. The severity is `info` if all licensed servers are connected and the rejected server has an unknown key.',
     advice: 'Check that both servers have the same license, and that their data directories belong to the same triad.',
   },
+  PEER_TOO_OLD: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'Another server of the triad runs a release that is too old, so its connections are refused. The notice names that server and the oldest supported release.',
+    advice:
+      'Upgrade that server to the release in the notice first, or stop all servers and start the new release on all of them.',
+  },
   CLIENTS_RELAYED: {
     severity: 'warning',
     isPublic: true,

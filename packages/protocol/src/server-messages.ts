@@ -32,6 +32,11 @@ export const welcomeSchema = z.object({
    * none, and expect the administrator's secret instead.
    */
   challenge: nonceSchema.optional(),
+  /**
+   * The revision of the administration requests and of the status report. If it is absent, only the server's status
+   * shows whether a command supports that server.
+   */
+  adminRevision: z.int().optional(),
   /** The triad instance, or null while forming. */
   instance: z.string().nullable(),
   /** An id that changes with each start of the server. */

@@ -37,7 +37,7 @@ export interface InstanceSituation {
 
 /** The wait of an instance that yields. */
 export interface YieldingSituation {
-  /** How long checkouts stay closed once no other instance grants, ms. Older releases don't report it. */
+  /** How long checkouts stay closed once no other instance grants, ms; undefined if it has not said. */
   readonly waitMs: number | undefined;
   /** When checkouts open, in license time; set only while the wait is running. */
   readonly opensAtMs?: number | undefined;

@@ -3,6 +3,7 @@ import { LicError, silentLogger } from '@lic/interfaces';
 import type { NextStep } from '@lic/protocol/internal';
 import { oneInstance, type TriadSituation } from '@lic/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
+import type { LinkFailure } from '../../cluster/peers/link-failure.ts';
 import type { PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { Departures } from '../../cluster/replica/departures.ts';
 import { checkResync } from './recovery-checks.ts';
@@ -11,7 +12,7 @@ import { RecoveryService } from './recovery-service.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
 
 /** The service of the server `ash`, whose license names these servers. Its repair needs a resync. */
-function startService(names = ['ash', 'birch', 'cedar']) {
+function startService(names = ['ash', 'birch', 'cedar'], failure?: LinkFailure) {
   const ash = partsOfAsh();
   const servers = names.map((name, at) => ({ id: name, name, rank: at + 1, addresses: [] }));
   const handlers = new Map<string, Parameters<PeerCalls['handle']>[1]>();
@@ -27,6 +28,7 @@ function startService(names = ['ash', 'birch', 'cedar']) {
   const service = new RecoveryService({
     ...ash,
     calls,
+    peers: { ...ash.peers, failureOf: () => failure },
     options: {},
     ledger: new LedgerFixture([{ name: 'cad', count: 1 }]).ledger,
     logger: silentLogger,
@@ -44,6 +46,18 @@ it('does not let a peer make this server give up its data', async () => {
   const answer = handlers.get('life.run')?.({ verb: 'rejoin', join: 'cedar' }, 'cedar');
   await expect(answer).rejects.toMatchObject({ code: 'ADMIN_FAILED' });
   expect(rejoin).not.toHaveBeenCalled();
+});
+
+it('does not recover while another server runs a release that is too old', async () => {
+  const { service, recover } = startService(['ash', 'birch'], { reason: 'too-old', address: '', detail: '' });
+  recover.mockImplementation(async ({ name, others }) => {
+    await others();
+    return { message: '', result: { server: name } };
+  });
+  await expect(service.run({ verb: 'recover' })).rejects.toMatchObject({
+    code: 'PEER_TOO_OLD',
+    message: expect.stringContaining('birch runs a release'),
+  });
 });
 
 it('rejoins unless the request names another server', async () => {
@@ -101,7 +115,9 @@ describe('the steps after a command', () => {
     const { service, rejoin, repair, situation } = startService();
     situation.mockResolvedValue(now);
     const outcomeOf = async (steps: Promise<NextStep[]>) => ({ message: '', result: { nextSteps: await steps } });
-    rejoin.mockImplementation(({ stepsAfter }) => outcomeOf(stepsAfter({ server: cedar, instance: 'new' })));
+    rejoin.mockImplementation(({ stepsAfter }) =>
+      outcomeOf(stepsAfter({ server: cedar, instance: 'new', ledgerVersion: 15 })),
+    );
     repair.mockImplementation(({ stepsAfterRepair }) => outcomeOf(stepsAfterRepair()));
     expect(await service.rejoin({ verb: 'rejoin', join: 'cedar' }, vi.fn())).toMatchObject({ result: { nextSteps } });
     expect(await service.run({ verb: 'repair' })).toMatchObject({ result: { nextSteps } });

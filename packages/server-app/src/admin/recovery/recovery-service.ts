@@ -10,6 +10,7 @@ import {
 } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { UpgradeHoldParts } from '../../cluster/members/upgrade-hold.ts';
+import { peerTooOld } from '../../cluster/peers/peer-generations.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import { findEndpoint } from '../verbs/find-endpoint.ts';
@@ -40,8 +41,8 @@ export interface RecoveryServiceParts
 const forwardMs = 10_000;
 const factsMs = 1_000;
 
-/** What a recovered server says of itself. Version 0.5.0 sends null. */
-const recoveredSchema = z.object({ refusesLeader: z.boolean() }).catch({ refusesLeader: false });
+/** What a recovered server says of itself. */
+const recoveredSchema = z.object({ refusesLeader: z.boolean() });
 
 /**
  * Carries out `repair`, `rejoin`, `form` and `recover`, which need no quorum. Except for `rejoin`, a verb that names
@@ -153,7 +154,7 @@ export class RecoveryService {
     };
   }
 
-  /** A server that does not answer, or does not know the call, keeps its log, and is reported as another instance. */
+  /** A server that does not answer keeps its log, and is reported as another instance. */
   async #supersedeOthers(own: Pick<RecoveredPeer, 'refusesLeader'>): Promise<readonly string[]> {
     const { calls, roster, self } = this.#parts;
     const others = roster.servers.filter(({ id }) => id !== self);
@@ -167,9 +168,12 @@ export class RecoveryService {
     return (await Promise.all(answers)).flat();
   }
 
+  /** Throws `PEER_TOO_OLD`: such a server is running, and may be serving, so it must not count as lost. */
   async #others(): Promise<readonly OtherServer[]> {
-    const { calls, roster, self } = this.#parts;
+    const { calls, roster, peers, self } = this.#parts;
     const others = roster.servers.filter(({ id }) => id !== self);
+    const tooOld = others.find(({ id }) => peers.failureOf(id)?.reason === 'too-old');
+    if (tooOld !== undefined) throw peerTooOld(tooOld);
     return Promise.all(
       others.map(async ({ id, name }): Promise<OtherServer> => {
         try {

@@ -42,7 +42,7 @@ function givenUpAfter(fork: Fork | undefined, { usage, state = 'in-control', gra
     comparisons: { compareWith: async () => fork },
     usage,
   };
-  return findGivenUp(parts, { server: cedar, instance: 'new' });
+  return findGivenUp(parts, { server: cedar, instance: 'new', ledgerVersion: 15 });
 }
 
 it.each([
@@ -164,7 +164,7 @@ it.each<[string, string[], Record<string, string>, string | undefined]>([
   }));
   const engine = consensusIn('isolated');
   const status = { ...ash.status, consensus: { ...engine, status: () => ({ ...engine.status(), members }) } };
-  const givenUp = await findGivenUp({ ...ash, status }, { server: cedar, instance: 'new' });
+  const givenUp = await findGivenUp({ ...ash, status }, { server: cedar, instance: 'new', ledgerVersion: 15 });
   expect(givenUp.listedBefore).toBe(listedBefore);
 });
 

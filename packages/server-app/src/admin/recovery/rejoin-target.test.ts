@@ -1,8 +1,10 @@
 import { sha256Hex } from '@lic/core';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
+import type { LinkFailure } from '../../cluster/peers/link-failure.ts';
 import type { Json } from '../../cluster/peers/peer-calls.ts';
 import type { Offer } from '../../cluster/peers/rival-priority.ts';
+import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { findRejoinTarget, type RejoinTargetParts } from './rejoin-target.ts';
 
@@ -30,6 +32,7 @@ it.each([
 
 interface Searched {
   readonly isLinked?: boolean;
+  readonly failure?: LinkFailure;
   /** What cedar offers in a meeting. */
   readonly offer?: Offer;
   /** What it answers over a link, by method. */
@@ -37,12 +40,12 @@ interface Searched {
 }
 
 /** The target or the error of a search for `cedar` by a server of the instance `old`. */
-async function search({ isLinked = false, offer, answers = {} }: Searched) {
+async function search({ isLinked = false, failure, offer, answers = {} }: Searched) {
   const world = createVirtualWorld({ seed: 1 });
   const ash = partsOfAsh(world.runtime('ash'));
   const parts: RejoinTargetParts = {
     ...ash,
-    peers: { ...ash.peers, isUp: () => isLinked, isHeard: () => isLinked },
+    peers: { ...ash.peers, isUp: () => isLinked, isHeard: () => isLinked, failureOf: () => failure },
     calls: { ...ash.calls, call: async (_peer, method) => answers[method] ?? null },
   };
   const outcome = findRejoinTarget(parts, cedar).catch((error: unknown) => error);
@@ -54,15 +57,22 @@ async function search({ isLinked = false, offer, answers = {} }: Searched) {
 const refused = (reason: string) => ({ details: { reason } });
 
 describe('a server without a link', () => {
-  const priority = { vendor: sha256Hex('acme'), instance: 'new', serial: 1, rank: 3, servedMs: 0, isYielding: true };
+  const old = { vendor: sha256Hex('acme'), instance: 'new', serial: 1, rank: 3, servedMs: 0, isYielding: true };
+  const priority = { ...old, ledgerVersion: 15 };
 
   it.each<[string, Offer, object]>([
     ['is joined if it has a leader', priority, { server: cedar, instance: 'new' }],
     ['is not joined while it loses its quorum', { ...priority, isDissolving: true }, refused('OTHER_LEAVING')],
+    ['is not joined if its release is too old', old, { code: 'PEER_TOO_OLD' }],
     ['is not joined without a leader', 'none', refused('NO_LEADER')],
     ['is not joined for another vendor', { ...priority, vendor: sha256Hex('x') }, refused('OTHER_VENDOR')],
   ])('%s', async (_, offer, outcome) => {
     expect(await search({ offer })).toMatchObject(outcome);
+  });
+
+  it('is not taken for a stopped one if it is refused as too old', async () => {
+    const failure = { reason: 'too-old', address: 'mem://cedar:1', detail: '' } as const;
+    expect(await search({ failure })).toMatchObject({ code: 'PEER_TOO_OLD' });
   });
 });
 
@@ -70,16 +80,15 @@ describe('a server with a link', () => {
   function searchLinked(instance: string | null, state: string) {
     const common = { licenseHash: 'hash', isNew: false };
     const formed = instance && { formation: { instance, members: [{ id: cedar.id, incarnation: 'x' }] }, ...common };
-    const facts = { pid: null, version: null, lastApplied: 1, stateHash: '', hashNotes: [], clockAlarm: false };
     const answers = {
       'forming.state': { kind: formed === null ? 'empty' : 'formed', incarnation: 'x', formed, ...common },
-      'status.facts': { state, trouble: null, notices: [], ...facts },
+      'status.facts': { ...usualFacts('standby'), state },
     };
     return search({ isLinked: true, answers });
   }
 
   it.each(['in-control', 'standby'])('is joined if it is %s in another instance', async (state) => {
-    expect(await searchLinked('new', state)).toEqual({ server: cedar, instance: 'new' });
+    expect(await searchLinked('new', state)).toEqual({ server: cedar, instance: 'new', ledgerVersion: 15 });
   });
 
   it.each([

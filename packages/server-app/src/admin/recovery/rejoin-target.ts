@@ -3,6 +3,7 @@ import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { ask } from '../../cluster/forming/offering.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
+import { peerTooOld } from '../../cluster/peers/peer-generations.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { factsTimeoutMs, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 
@@ -16,8 +17,7 @@ export interface RejoinTargetParts extends Pick<ServerContext, 'runtime' | 'timi
 export interface RejoinTarget {
   readonly server: PeerEndpoint;
   readonly instance: string;
-  /** Servers up to 1.0.0 don't report it. */
-  readonly ledgerVersion?: number | undefined;
+  readonly ledgerVersion: number;
 }
 
 /** Servers without a link dial each other at least every 10 rounds. The command waits 15 s for its answer. */
@@ -43,7 +43,7 @@ export function rejoinRefusal(server: string, reason: Reason, why: string): LicE
 
 /**
  * Waits until `server` shows that it belongs to another instance, which has a leader. Only what happens after the call
- * counts, since that server may just have failed. Throws `REPAIR_NOT_NEEDED` and `REPAIR_NOT_POSSIBLE`.
+ * counts, since that server may just have failed. Throws `REPAIR_NOT_NEEDED`, `REPAIR_NOT_POSSIBLE` and `PEER_TOO_OLD`.
  */
 export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEndpoint): Promise<RejoinTarget> {
   const { runtime, timing, self, roster, peers, sightings } = parts;
@@ -57,6 +57,8 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
     if (target !== undefined) return target;
     await sleep(runtime, timing.roundMs);
   }
+  const failure = peers.failureOf(server.id);
+  if (failure?.reason === 'too-old') throw peerTooOld(server);
   if (sightings.since(server.id, sinceMs)?.priority?.isDissolving === true) {
     const why = `the instance of ${server.name} is losing its quorum, probably because one of its servers is rejoining another instance. Nothing has changed on ${own}. See \`lic status\` before you retry.`;
     throw rejoinRefusal(own, 'OTHER_LEAVING', why);
@@ -65,7 +67,6 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
     const why = `${server.name} can't find a leader, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
     throw rejoinRefusal(own, 'NO_LEADER', why);
   }
-  const failure = peers.failureOf(server.id);
   const detail = failure === undefined ? '' : ` (${failure.address}: ${failure.detail})`;
   const why = `${server.name} is not responding, or failed to authenticate${detail}. Check that it is running, that the two servers can connect, and that each server's license lists both.`;
   throw rejoinRefusal(own, 'NOT_REACHED', why);
@@ -80,6 +81,7 @@ function fromMeeting(parts: RejoinTargetParts, server: PeerEndpoint, sinceMs: nu
     throw rejoinRefusal(roster.nameOf(self), 'OTHER_VENDOR', why);
   }
   const { instance, ledgerVersion, isDissolving } = priority;
+  if (ledgerVersion === undefined) throw peerTooOld(server);
   return isDissolving === true ? undefined : { server, instance, ledgerVersion };
 }
 
@@ -92,7 +94,8 @@ async function overLink(parts: RejoinTargetParts, server: PeerEndpoint): Promise
   if (instance === peers.instance)
     throw sameInstance(own, `${own} and ${server.name} already belong to the same instance. See \`lic status\`.`);
   const facts = await calls.call(server.id, 'status.facts', null, factsTimeoutMs(timing)).catch(() => undefined);
-  const { state, ledgerVersion } = serverFactsSchema.safeParse(facts).data ?? {};
+  if (facts === undefined) return undefined;
+  const { state, ledgerVersion } = serverFactsSchema.parse(facts);
   return state === 'in-control' || state === 'standby' ? { server, instance, ledgerVersion } : undefined;
 }
 

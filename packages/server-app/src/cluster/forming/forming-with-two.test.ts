@@ -1,6 +1,7 @@
 import { ed25519Scheme } from '@lic/core';
 import { absentIncarnation } from '@lic/interfaces/internal';
 import { beforeAll, describe, expect, it } from 'vitest';
+import { posingAs } from '../peers/earlier-releases.test.fixture.ts';
 import { makeMembers, type TestMembers } from '../peers/peer-triad.test.fixture.ts';
 import { FormingHosts } from './forming-hosts.test.fixture.ts';
 
@@ -38,6 +39,18 @@ describe('forming with two of three', () => {
       expect(hosts.record(absent)?.formed?.formation.instance).toBe(instance);
       expect(formed?.map(({ incarnation }) => incarnation)).not.toContain(hosts.record(absent)?.incarnation);
     }
+  });
+
+  it('does not leave out a running server whose release is too old, since that may have a triad', async () => {
+    const hosts = new FormingHosts(members);
+    const first = await hosts.start(0);
+    await hosts.start(1);
+    await hosts.start(2, { transport: posingAs('1.0.0', hosts.network.transport('c')) });
+    await hosts.world.run({ forMs: 3_000 });
+    first.override.activate();
+    await hosts.world.run({ forMs: 3_000 });
+    expect(hosts.record(0)?.formed).toBeUndefined();
+    expect(first.reasons.at(-1)).toMatch(/^c runs a release of lic before 1\.1\.0/);
   });
 
   it('forms normally if all three are present, despite the override', async () => {

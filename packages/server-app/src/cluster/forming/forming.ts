@@ -11,6 +11,7 @@ import {
 import { absentIncarnation, troubleCauseOf } from '@lic/interfaces/internal';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
+import { peerTooOld } from '../peers/peer-generations.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
 import { type FormedRecord, formedSchema, isPartial } from './directory-record.ts';
 import type { DirectoryRecordStore } from './directory-record-store.ts';
@@ -26,7 +27,7 @@ export interface FormTriadOptions {
   readonly logger: Logger;
   /** The record of this server's data directory. */
   readonly recordStore: DirectoryRecordStore;
-  readonly network: Pick<TriadPeers, 'setInstance' | 'onChange' | 'refusals'>;
+  readonly network: Pick<TriadPeers, 'setInstance' | 'onChange' | 'refusals' | 'failureOf'>;
   readonly calls: PeerCalls;
   readonly self: PeerId;
   /** The license's servers, this one among them. */
@@ -192,7 +193,10 @@ async function joinFormed(recordStore: DirectoryRecordStore, views: readonly Pee
 }
 
 /** Why no triad can form now; undefined if it can. */
-function obstacleOf({ licenseHash }: FormTriadOptions, views: readonly PeerView[]): string | undefined {
+function obstacleOf({ licenseHash, network }: FormTriadOptions, views: readonly PeerView[]): string | undefined {
+  // Such a server can't be asked, and may belong to a triad already.
+  const tooOld = views.find(({ endpoint }) => network.failureOf(endpoint.id)?.reason === 'too-old');
+  if (tooOld !== undefined) return peerTooOld(tooOld.endpoint).message;
   for (const { endpoint, state } of views) {
     if (state !== undefined && state.licenseHash !== licenseHash) {
       return `${endpoint.name} has a different license: ${state.licenseHash} there, ${licenseHash} here. All servers need the same file.`;

@@ -4,6 +4,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { afterEach, describe, expect, it } from 'vitest';
 import type { Json } from '../peers/peer-calls.ts';
 import { keepingLogger } from '../peers/peer-triad.test.fixture.ts';
+import { usualFacts } from '../replica/server-facts.test.fixture.ts';
 import { LedgerVersionUpgrader } from './ledger-version-upgrader.ts';
 
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
@@ -26,7 +27,7 @@ async function proposalsOf(
   const proposed: unknown[] = [];
   let inForce = 1;
   let asked = 0;
-  const facts = { state: 'standby', pid: null, version: null, lastApplied: 1, stateHash: 'x', hashNotes: [] };
+  const facts = usualFacts('standby');
   const upgrader = new LedgerVersionUpgrader({
     runtime: world.runtime('a'),
     logger: keepingLogger(),

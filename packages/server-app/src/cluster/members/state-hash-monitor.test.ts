@@ -4,6 +4,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Json, PeerCalls } from '../peers/peer-calls.ts';
 import { keepingLogger } from '../peers/peer-triad.test.fixture.ts';
+import { usualFacts } from '../replica/server-facts.test.fixture.ts';
 import type { ServerFacts } from '../replica/server-facts.ts';
 import { PeerRoster } from '../roster/peer-roster.ts';
 import { StateHashMonitor } from './state-hash-monitor.ts';
@@ -76,8 +77,7 @@ class Trio {
 
   #facts(id: Id): ServerFacts {
     const state = this.leader === id ? 'in-control' : 'standby';
-    const rest = { pid: null, version: null, clockAlarm: false, trouble: null, notices: [], hashNotes: [] };
-    return { ...rest, state, lastApplied: this.appliedIndex, stateHash: this.hashes[id] };
+    return { ...usualFacts(state), lastApplied: this.appliedIndex, stateHash: this.hashes[id] };
   }
 
   halted(): string {

@@ -7,6 +7,7 @@ import {
   decodeHello,
   encodeBytes,
   encodeControl,
+  encodeData,
   encodeHello,
   frameType,
   type Hello,
@@ -128,6 +129,13 @@ function helloOf(from: string, change: Partial<Hello> = {}): Hello {
 }
 const keyOf = (at: number) => (members.identities[at] as TestIdentity).publicKey;
 
+/** What the server with the higher key sends after its proof. */
+function sayReady(caller: Caller): void {
+  caller.send(encodeControl(frameType.channel, { id: 0, name: 'generation' }));
+  caller.send(encodeData(0, Uint8Array.of(2)));
+  caller.send(encodeBytes(frameType.ready, new Uint8Array()));
+}
+
 describe('a peer handshake', () => {
   it('links any peer that proves a member key', async () => {
     const { fixture, a } = await alone();
@@ -146,7 +154,7 @@ describe('a peer handshake', () => {
         await ed25519Scheme.sign(own.privateKeyPem, transcript('initiator', hello, theirHello)),
       ),
     );
-    caller.send(encodeBytes(frameType.ready, new Uint8Array()));
+    sayReady(caller);
     await fixture.world.run({ forMs: 10 });
     expect(caller.frames.map(([type]) => type)).toContain(frameType.up);
     expect(a.events).toEqual(['up b']);
@@ -257,8 +265,7 @@ describe('a peer handshake', () => {
     const proof = await ed25519Scheme.sign(privateKeyPem, signed);
     fixture.network.block('x', 'a');
     caller.send(encodeBytes(frameType.proof, proof));
-    for (let at = 0; at <= peerLimits.handshakeFramesMax; at++)
-      caller.send(encodeBytes(frameType.ready, new Uint8Array()));
+    for (let at = 0; at <= peerLimits.handshakeFramesMax; at++) sayReady(caller);
     fixture.network.setLatency({ minMs: 1, maxMs: 1 });
     fixture.network.heal();
     await fixture.world.run({ forMs: 10 });
@@ -471,7 +478,7 @@ async function linkAs(fixture: Fixture, at: number): Promise<Caller> {
   const signed = transcript('initiator', hello, caller.frames[0] as Uint8Array);
   const { privateKeyPem } = members.identities[at] as TestIdentity;
   caller.send(encodeBytes(frameType.proof, await ed25519Scheme.sign(privateKeyPem, signed)));
-  caller.send(encodeBytes(frameType.ready, new Uint8Array()));
+  sayReady(caller);
   await fixture.world.run({ forMs: 10 });
   return caller;
 }

@@ -22,7 +22,9 @@ import {
   shortKey,
   transcript,
 } from './peer-frames.ts';
+import { peerTooOld } from './peer-generations.ts';
 import { meetRival, type RivalConnection, type RivalHandler } from './rival-exchange.ts';
+import { isOfTooOldRelease } from './rival-priority.ts';
 
 /** This server's side of a handshake. */
 export interface HandshakeSelf {
@@ -33,6 +35,8 @@ export interface HandshakeSelf {
   instance(): string | null;
   /** Whether links from that key are accepted now. */
   isMember(peer: PeerId): boolean;
+  /** Whether that process of a member is known to run a release that this one does not support. */
+  isTooOld(peer: PeerId, bootId: string): boolean;
   /** The name of this server or of a member; undefined for any other key. */
   nameOf(peer: PeerId): string | undefined;
   /** Handles servers of other triad instances. Without a handler they are refused before any proof. */
@@ -128,8 +132,6 @@ async function exchange(
   const theirFrame = await inbox.next();
   if (theirFrame[0] === frameType.refuse) {
     const refusal = refusedThere(theirFrame, dialled);
-    // Servers before 0.2.0 answer this way if they belong to another instance.
-    if (dialled !== null && refusal.code === 'PEER_SAYS_OTHER_INSTANCE') self.rivals?.unproved(dialled);
     if (dialled !== null && refusal.code === 'PEER_SAYS_SELF_CONNECTION') throw wrongKey(self.publicKey, dialled, self);
     throw refusal;
   }
@@ -192,9 +194,11 @@ async function exchange(
       verify: (bytes, signature) =>
         scheme.verify(theirs.from, transcript(`${theirRole} offer`, ...agreed, bytes), signature),
     };
-    await meetRival(rival, rivals, proveBoth);
-    throw otherInstance(theirs, ours.instance);
+    const offer = await meetRival(rival, rivals, proveBoth);
+    throw isOfTooOldRelease(offer) ? tooOld(theirs, self) : otherInstance(theirs, ours.instance);
   }
+  // A rival is met whatever its release, since both instances would grant otherwise.
+  if (self.isTooOld(theirs.from, theirs.bootId)) throw tooOld(theirs, self);
   await proveBoth();
   inbox.assertNotFailed();
   return {
@@ -238,6 +242,10 @@ function wrongReceiver({ from, to }: Hello, self: HandshakeSelf): LicError {
   return new LicError('WRONG_RECEIVER', message, { details: { peer: from } });
 }
 
+function tooOld({ from }: Hello, self: HandshakeSelf): LicError {
+  return peerTooOld({ id: from, name: nameOrKey(from, self) });
+}
+
 function nameOrKey(peer: PeerId, self: HandshakeSelf): string {
   return self.nameOf(peer) ?? shortKey(peer);
 }
@@ -258,9 +266,14 @@ function isSentToPeer(code: string): boolean {
   );
 }
 
+const refusalHints: Readonly<Record<string, string>> = {
+  UNKNOWN_KEY: " Its license lists no server with this server's key.",
+  PEER_TOO_OLD: " It runs a release that no longer supports this server's release.",
+};
+
 function refusedThere(frame: Uint8Array, peer: PeerId | null): LicError {
   const { code } = decodeControl(refuseSchema, frame);
-  const hint = code === 'UNKNOWN_KEY' ? " Its license lists no server with this server's key." : '';
+  const hint = refusalHints[code] ?? '';
   return new LicError(`PEER_SAYS_${code}`, `The peer rejected the connection: ${code}.${hint}`, { details: { peer } });
 }
 

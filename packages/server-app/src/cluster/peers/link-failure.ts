@@ -2,6 +2,7 @@ import { errorCode, errorMessage, isLicError, lookupFailureOf } from '@lic/inter
 
 /**
  * Why a dial gave no link. Reasons that prove that the peer runs come first.
+ * - `too-old`: the peer runs a release that this one does not support.
  * - `certificate`: this server does not accept the peer's certificate.
  * - `handshake`: one of the two servers refuses the other. `Refusals` has the details.
  * - `wrong-server`: the address leads to another server of the triad, or back to this one.
@@ -10,7 +11,17 @@ import { errorCode, errorMessage, isLicError, lookupFailureOf } from '@lic/inter
  * - `refused`: nothing listens at the address.
  * - `timeout`: the connection is neither accepted nor refused.
  */
-const reasons = ['certificate', 'handshake', 'wrong-server', 'silent', 'name', 'refused', 'timeout', 'other'] as const;
+const reasons = [
+  'too-old',
+  'certificate',
+  'handshake',
+  'wrong-server',
+  'silent',
+  'name',
+  'refused',
+  'timeout',
+  'other',
+] as const;
 
 export type LinkFailureReason = (typeof reasons)[number];
 
@@ -45,8 +56,7 @@ function reasonOf(error: unknown, cause: unknown, progress: DialProgress): LinkF
   const code = errorCode(error);
   if (code === 'HANDSHAKE_TIMEOUT') return 'silent';
   if (isLicError(error, 'WRONG_KEY') && error.details.isKnown === true) return 'wrong-server';
-  // Servers up to 0.8.0 refuse such a dial without saying who they are.
-  if (code === 'PEER_SAYS_WRONG_RECEIVER') return 'wrong-server';
+  if (code === 'PEER_TOO_OLD') return 'too-old';
   if (progress.isConnected) return code === 'HANDSHAKE_CLOSED' ? 'other' : 'handshake';
   if (lookupFailureOf(error) !== undefined) return 'name';
   if (code === 'DIAL_REFUSED') return 'refused';

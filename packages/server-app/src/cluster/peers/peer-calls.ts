@@ -81,7 +81,7 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
       answering--;
     };
     link.onFrame((frame) => {
-      const message = decode(frame);
+      const message = decodeCall(frame);
       if (message === undefined) return;
       if ('method' in message) void answer(message.id, message.method, message.params);
       else if ('error' in message) pending.get(message.id)?.reject(errorFrom(message.error));
@@ -119,7 +119,7 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
       const { link, pending } = entry;
       if (pending.size >= callLimits.inFlightMax) return Promise.reject(busy(peer));
       const requestId = calls++;
-      const frame = encode({ id: requestId, method, params });
+      const frame = encodeCall({ id: requestId, method, params });
       if (frame.length > callLimits.messageBytesMax) return Promise.reject(tooLarge(frame.length));
       return new Promise<Json>((resolve, reject) => {
         const done = () => {
@@ -150,24 +150,28 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
   };
 }
 
-function encode(message: object): Uint8Array {
+/** Encodes a request or an answer. */
+export function encodeCall(message: object): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(message));
 }
 
 function encodeAnswer(requestId: number, outcome: { result: JsonInput } | { error: unknown }): Uint8Array {
   if ('result' in outcome) {
-    const frame = encode({ id: requestId, result: outcome.result });
+    const frame = encodeCall({ id: requestId, result: outcome.result });
     return frame.length <= callLimits.messageBytesMax
       ? frame
       : encodeAnswer(requestId, { error: tooLarge(frame.length) });
   }
   const { error } = outcome;
   const [retryable, details] = isLicError(error) ? [error.retryable, error.details] : [false, {}];
-  return encode({ id: requestId, error: { code: errorCode(error), message: errorMessage(error), retryable, details } });
+  return encodeCall({
+    id: requestId,
+    error: { code: errorCode(error), message: errorMessage(error), retryable, details },
+  });
 }
 
 /** An unknown message is dropped. The peer is authenticated, so it has to be of a newer version. */
-function decode(frame: Uint8Array): Message | undefined {
+export function decodeCall(frame: Uint8Array): Message | undefined {
   if (frame.length > callLimits.messageBytesMax) return undefined;
   try {
     return messageSchema.parse(JSON.parse(new TextDecoder().decode(frame)));

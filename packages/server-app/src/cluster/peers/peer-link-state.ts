@@ -6,6 +6,7 @@ import type { LinkFailure } from './link-failure.ts';
 import { PeerDialler } from './peer-dialler.ts';
 import type { PeerEndpoint } from './peer-endpoint.ts';
 import { type NoticeKind, peerLimits } from './peer-frames.ts';
+import { PeerGenerations } from './peer-generations.ts';
 import { type LinkOwner, PhysicalLink } from './physical-link.ts';
 
 /** How many banned processes are remembered for each peer. */
@@ -23,6 +24,7 @@ export class PeerLinkState implements LinkOwner {
   isIdentityInUse = false;
   /** When the last frame arrived from the peer, wall time. */
   lastContactMs: number | undefined;
+  readonly generations = new PeerGenerations();
   readonly #context: LinkContext;
   readonly #isChooser: boolean;
   #current: PhysicalLink | undefined;
@@ -108,6 +110,7 @@ export class PeerLinkState implements LinkOwner {
     }
     const link = new PhysicalLink(proven, runtime, this);
     this.#candidates.add(link);
+    this.generations.announceOn(link);
     link.open();
     link.sendInstance(self.instance());
     const limit = runtime.setTimer(peerLimits.handshakeMsMax, () => link.close());
@@ -209,7 +212,15 @@ export class PeerLinkState implements LinkOwner {
     if (link.isEnded) return;
     if (!this.#isRunning) return link.close();
     if (this.#isChooser) link.sendUp();
-    this.#show(link);
+    if (this.generations.verdictOn(link.bootId) === 'supported') this.#show(link);
+    else await this.#askForGeneration(link);
+  }
+
+  /** No channel gets this link. Both sides dial again, and the next handshake with that process has the verdict. */
+  async #askForGeneration(link: PhysicalLink): Promise<void> {
+    if (this.generations.verdictOn(link.bootId) === 'unknown') await this.generations.askOver(link);
+    link.notice('replaced');
+    link.close();
   }
 
   /**

@@ -37,7 +37,7 @@ export interface LinkOwner {
 }
 
 const nothing = new Uint8Array(0);
-/** The channel for the large message of a probe. Older servers take that message, but send no echo. */
+/** The channel for the large message of a probe, and for its echo. */
 const probeChannel = 'probe';
 
 /**
@@ -66,10 +66,12 @@ export class PhysicalLink implements LinkCarrier {
   /** The channels by the ids that the peer has assigned. */
   readonly #incoming: (ChannelView | undefined)[] = [];
   #outgoing = 0;
+  #hasSentProbe = false;
   #pings = 0;
   readonly #pongs = new Map<number, (isAnswered: boolean) => void>();
   readonly #isReady = gate();
   readonly #isUpThere = gate();
+  readonly #isOver = gate();
 
   constructor(proven: ProvenConnection, runtime: Runtime, owner: LinkOwner) {
     this.peer = proven.peer;
@@ -111,9 +113,16 @@ export class PhysicalLink implements LinkCarrier {
     return this.#proven.connection.send(encodeData(id, payload));
   }
 
-  /** Sends the large message of a probe, or its echo, although the link is not up. A connection carries only one. */
+  /** Sends the only frame of a channel, although the link is not up. */
+  sendAhead(channel: string, payload: Uint8Array): void {
+    if (!this.isEnded) this.#proven.connection.send(encodeData(this.announce(channel), payload));
+  }
+
+  /** Sends the large message of a probe, or its echo. A connection carries only one, and the link in use none. */
   sendProbe(payload: Uint8Array): void {
-    if (this.#outgoing === 0) this.#proven.connection.send(encodeData(this.announce(probeChannel), payload));
+    if (this.isUp || this.#hasSentProbe) return;
+    this.#hasSentProbe = true;
+    this.sendAhead(probeChannel, payload);
   }
 
   announce(name: string): number {
@@ -156,10 +165,7 @@ export class PhysicalLink implements LinkCarrier {
       this.#control(frameType.instance, { instance });
   }
 
-  /**
-   * Finds out whether the link {@link isDirect}, once it is up. A channel carries the ports, because older servers
-   * close a link after an unknown control frame.
-   */
+  /** Finds out whether the link {@link isDirect}, once it is up. */
   comparePorts(): void {
     const { sourcePort } = this.#proven.connection;
     if (sourcePort === undefined) return;
@@ -193,6 +199,11 @@ export class PhysicalLink implements LinkCarrier {
     this.#settle();
   }
 
+  /** Resolves as soon as the link {@link isEnded}. */
+  async ended(): Promise<void> {
+    await this.#isOver.opened;
+  }
+
   /** Resolves when the connection has closed. */
   closed(): Promise<void> {
     return new Promise((resolve) => {
@@ -216,6 +227,7 @@ export class PhysicalLink implements LinkCarrier {
     this.watch.stop();
     this.#isReady.open(false);
     this.#isUpThere.open(false);
+    this.#isOver.open(true);
     for (const settle of [...this.#pongs.values()]) settle(false);
   }
 

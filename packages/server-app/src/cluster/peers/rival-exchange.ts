@@ -2,14 +2,13 @@ import { errorCode, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import { type ConsumptionMark, consumptionLimits, consumptionMarkSchema } from './first-consumptions.ts';
 import { decodeControl, encodeBytes, encodeControl, frameType } from './peer-frames.ts';
-import { type Offer, offerSchema } from './rival-priority.ts';
+import { isOfTooOldRelease, type Offer, offerSchema } from './rival-priority.ts';
 
 /** The most records in one question. */
 export const questionRecordsMax = 8;
 /** Asks for the first consumptions from record `from` on, without the first `skip` of them. */
 const consumptionsQuestionSchema = z.object({ from: z.int().min(1), skip: z.int().min(0) });
 export type ConsumptionsQuestion = z.infer<typeof consumptionsQuestionSchema>;
-/** Servers up to 1.0.0 ignore `consumptions`. */
 const questionSchema = z.object({
   numbers: z.array(z.int().min(1)).max(questionRecordsMax),
   consumptions: consumptionsQuestionSchema.optional(),
@@ -68,19 +67,20 @@ const signedOfferSchema = z.strictObject({ text: z.string(), signature: z.base64
 
 /**
  * Lets both sides prove their keys, and then exchanges their offers (docs/internals/server-protocol.md, Handshake).
- * Throws `OTHER_INSTANCE` if the other side does not get that far, and `HANDSHAKE_ABORTED`.
+ * Resolves to the other side's offer. Throws `OTHER_INSTANCE` if that side does not get so far, and `HANDSHAKE_ABORTED`.
  */
 export async function meetRival(
   connection: RivalConnection,
   handler: RivalHandler,
   proveBoth: () => Promise<void>,
-): Promise<void> {
+): Promise<Offer> {
   const { peer, instance, isInitiator } = connection;
   // The peer makes its offer only after this side's proof, so the offer is newer than this call.
   const onOffer = handler.begin?.(peer, instance);
+  let theirs: Offer;
   try {
     await proveBoth();
-    await exchangeOffers(connection, handler, onOffer);
+    theirs = await exchangeOffers(connection, handler, onOffer);
   } catch (cause) {
     if (isLicError(cause, 'HANDSHAKE_ABORTED')) throw cause;
     // Anybody can dial this server, so only a process that answers at the peer's own address is reported.
@@ -89,10 +89,11 @@ export async function meetRival(
     throw new LicError('OTHER_INSTANCE', message, { cause, details: { peer } });
   }
   const { records } = handler;
-  if (records === undefined) return;
+  if (records === undefined || isOfTooOldRelease(theirs)) return theirs;
   const questions = isInitiator ? records.ask(peer, questionsTo(connection)) : answerQuestions(connection, records);
   // Either side may close the connection now. The next meeting continues an unfinished comparison.
   await questions.catch(() => {});
+  return theirs;
 }
 
 /** Each offer is signed, since somebody who forwards a handshake can change later frames. */
@@ -100,7 +101,7 @@ async function exchangeOffers(
   connection: RivalConnection,
   handler: RivalHandler,
   onOffer?: (theirs: Offer) => void,
-): Promise<void> {
+): Promise<Offer> {
   const { peer } = connection;
   if (connection.isInitiator) {
     const mine = await handler.open();
@@ -108,11 +109,12 @@ async function exchangeOffers(
     const theirs = await receive(connection, offerSchema);
     onOffer?.(theirs);
     handler.conclude(peer, mine, theirs);
-  } else {
-    const theirs = await receive(connection, offerSchema);
-    onOffer?.(theirs);
-    await send(connection, await handler.answer(peer, theirs));
+    return theirs;
   }
+  const theirs = await receive(connection, offerSchema);
+  onOffer?.(theirs);
+  await send(connection, await handler.answer(peer, theirs));
+  return theirs;
 }
 
 /** Answers until the other side ends the meeting, which it usually does without a question. */
@@ -133,7 +135,7 @@ function questionsTo(connection: RivalConnection): RecordQuestions {
     },
     async consumptionsOf(consumptions) {
       await send(connection, { numbers: [], consumptions });
-      const consumed = z.array(consumptionMarkSchema).max(consumptionLimits.inAnswerMax).default([]);
+      const consumed = z.array(consumptionMarkSchema).max(consumptionLimits.inAnswerMax);
       return (await receive(connection, z.object({ consumed }))).consumed;
     },
   };

@@ -18,7 +18,8 @@ export const prioritySchema = z.object({
   isYielding: z.boolean(),
   /** Its newest recovery: when by its license time, and how long ago by its own clocks. */
   recovery: z.object({ atMs: z.int(), agoMs: z.int() }).optional(),
-  // The other fields don't decide which instance continues, and servers up to 1.0.0 send none of them.
+  // The other fields don't decide which instance continues. None is required, because a meeting that fails leaves both
+  // instances granting.
   /** The ranks of the servers that have joined it, and of its voters. */
   members: z.array(z.int()).optional(),
   voters: z.array(z.int()).optional(),
@@ -34,12 +35,17 @@ export const prioritySchema = z.object({
 export type RivalPriority = z.infer<typeof prioritySchema>;
 
 /**
- * An instance's priority, or why it has none: the instance can't take part now (`none`), or its leader runs a version
- * before 0.2.0, which has no meetings (`unknown`).
+ * An instance's priority, or why it has none: the instance can't take part now (`none`), or its server has not proved its
+ * key (`unknown`).
  */
 export const offerSchema = z.union([prioritySchema, z.enum(['none', 'unknown'])]);
 
 export type Offer = z.infer<typeof offerSchema>;
+
+/** Whether the offer comes from a leader whose release is too old for a link. Supported ones name their ledger version. */
+export function isOfTooOldRelease(offer: Offer): boolean {
+  return typeof offer !== 'string' && offer.ledgerVersion === undefined;
+}
 
 /** Bounds of {@link prevails}, ms. */
 export const priorityLimits = {

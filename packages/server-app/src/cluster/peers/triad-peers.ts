@@ -143,6 +143,7 @@ class AuthenticatedPeers implements TriadPeers {
       bootId,
       instance: () => this.#instance,
       isMember: (peer) => this.#linkStates.has(peer),
+      isTooOld: (peer, process) => this.#linkStates.get(peer)?.generations.verdictOn(process) === 'too-old',
       nameOf: (peer) => this.#names.get(peer),
       get rivals() {
         return options.rivals?.();

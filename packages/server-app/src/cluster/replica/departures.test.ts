@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { Json, PeerCalls } from '../peers/peer-calls.ts';
 import { Departures } from './departures.ts';
 
-type Voter = 'staying' | 'leaving' | 'refused' | 'down' | 'old';
+type Voter = 'staying' | 'leaving' | 'refused' | 'down';
 
 /** Whether the first of these voters finds that their instance keeps its quorum. `refused` has failed to rejoin. */
 async function keepsQuorum(voters: readonly Voter[]): Promise<boolean | undefined> {
@@ -16,7 +16,6 @@ async function keepsQuorum(voters: readonly Voter[]): Promise<boolean | undefine
       async call(peer, method, params) {
         const voter = voters[Number(peer)];
         if (peer === self || voter === 'down') throw new LicError('PEER_UNREACHABLE', 'There is no link.');
-        if (voter === 'old') throw new LicError('METHOD_UNKNOWN', 'There is no such method.');
         return (await handlers.get(`${peer} ${method}`)?.(params as Json, self)) as Json;
       },
     };
@@ -37,7 +36,6 @@ it.each<[readonly Voter[], boolean]>([
   [['leaving', 'staying', 'staying'], true],
   [['staying', 'refused', 'down'], true],
   [['staying', 'leaving', 'down'], false],
-  [['staying', 'old', 'leaving'], true],
 ])('an instance with the voters %j can be joined: %s', async (voters, expected) => {
   expect(await keepsQuorum(voters)).toBe(expected);
 });

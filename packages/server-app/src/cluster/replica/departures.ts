@@ -1,4 +1,4 @@
-import { type ConsensusTiming, isLicError, type PeerId } from '@lic/interfaces';
+import type { ConsensusTiming, PeerId } from '@lic/interfaces';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerRoster } from '../roster/peer-roster.ts';
 import { factsTimeoutMs } from './server-facts.ts';
@@ -47,9 +47,8 @@ export class Departures {
     if (voter === self) return this.#rejoins === 0;
     try {
       return (await calls.call(voter, 'rivals.isLeaving', null, factsTimeoutMs(timing))) === false;
-    } catch (error) {
-      // Servers up to 1.0.0 can't tell.
-      return isLicError(error, 'METHOD_UNKNOWN');
+    } catch {
+      return false;
     }
   }
 }

@@ -34,16 +34,16 @@ export const serverFactsSchema = z.object({
   clockAlarm: z.boolean(),
   trouble: z.string().nullable(),
   troubleCause: causeSchema.optional(),
-  /** The server's notices as sentences, which is all that version 0.0.0 sends and reads. */
+  /** The server's notices as sentences, which the schema of 1.1.0 requires. Nothing reads them. */
   notices: z.array(z.string()).readonly(),
-  noticeDetails: z.array(noticeSchema).readonly().optional(),
+  noticeDetails: z.array(noticeSchema).readonly(),
   /** The hash of the license that the server has applied last. */
-  licenseHash: z.string().nullable().optional(),
+  licenseHash: z.string().nullable(),
   hostId: z.string().optional(),
-  clients: z.int().optional(),
+  clients: z.int(),
   diskFreeBytes: z.number().optional(),
   /** The ledger version of the entries that the server has applied; 0 if it has applied none. */
-  ledgerVersion: z.int().optional(),
+  ledgerVersion: z.int(),
   /** The highest ledger version that the server accepts. While a server omits it, the version is not raised. */
   ledgerVersionMax: z.int().optional(),
   /** Present if the server has `holdUpgrade`, with the `ledgerVersionMax` that it would announce otherwise. */
@@ -66,24 +66,24 @@ export const serverFactsSchema = z.object({
     })
     .optional(),
   /** The peers to which the server has no link that works, by key, each with the last failure. */
-  unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })).optional(),
+  unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })),
   /** The keys of the peers whose links are up and have not gone silent. */
-  heard: z.array(z.string()).readonly().optional(),
-  paths: z.array(pathFactsSchema).optional(),
+  heard: z.array(z.string()).readonly(),
+  paths: z.array(pathFactsSchema),
   /** The mean duration of the last writes to the disk of the log, ms. */
   writeMs: z.number().optional(),
   /** Present if the process pauses again and again: the usual length of a pause, and the pauses' share of the time. */
   pauses: z.object({ lengthMs: z.number(), share: z.number() }).optional(),
   /** The longest pause of the process in the last minutes, ms. */
-  longestPauseMs: z.number().optional(),
+  longestPauseMs: z.number(),
   /** For how long the server has been running, ms. */
-  uptimeMs: z.number().optional(),
+  uptimeMs: z.number(),
   /** False while the server waits for its rollback check. */
   isConfirmed: z.boolean().optional(),
   /** Whether an invalid certificate would keep the server out of the triad after a restart. */
   isLockedOut: z.boolean().optional(),
   /** The addresses that the server binds. */
-  listen: z.array(z.string()).readonly().optional(),
+  listen: z.array(z.string()).readonly(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
 });

@@ -1,5 +1,5 @@
 import { sha256Hex } from '@lic/core';
-import { isLicError, type PeerId } from '@lic/interfaces';
+import type { PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import { isNetworkFailure } from '../peers/link-failure.ts';
 import type { JsonInput } from '../peers/peer-calls.ts';
@@ -102,8 +102,8 @@ export class RivalMeetings implements RivalHandler {
     if (leader === null) return 'none';
     try {
       return leader === self ? await here() : offerSchema.parse(await calls.call(leader, method, params, leaderMs));
-    } catch (error) {
-      return isLicError(error, 'METHOD_UNKNOWN') ? 'unknown' : 'none';
+    } catch {
+      return 'none';
     }
   }
 

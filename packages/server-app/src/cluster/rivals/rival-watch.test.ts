@@ -132,7 +132,7 @@ describe('another instance may hold sessions', () => {
   it.each([
     ['has lost a meeting', undefined],
     ['has made an offer', theirs],
-    ['is too old for meetings', 'unknown'],
+    ['has not proved its key', 'unknown'],
   ] as const)('for one longest hold after it %s', async (_what, offer) => {
     const { watch, pass, meet, grants } = await setUp();
     void watch.lead();

@@ -183,7 +183,7 @@ export class RivalWatch {
     const { state } = this.#parts.status.view();
     if (state !== 'in-control' && state !== 'standby') return [];
     const unknown = this.#recentNames(this.#unknownMs);
-    const unknownText = `Another instance that serves this license is responding as ${unknown}. That instance either runs a version older than 0.2.0 or failed to authenticate. As a result, both instances continue to grant seats, and the same seats may be granted twice.`;
+    const unknownText = `Another instance that serves this license is responding as ${unknown}. That instance failed to authenticate. As a result, both instances continue to grant seats, and the same seats may be granted twice.`;
     const text = this.#isLeader ? this.#text() : undefined;
     return [
       ...(text === undefined ? [] : [notice('OTHER_INSTANCE', text)]),

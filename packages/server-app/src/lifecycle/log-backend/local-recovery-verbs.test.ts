@@ -7,7 +7,7 @@ import { FormationOverride } from '../../cluster/forming/formation-override.ts';
 import { viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { LocalRecoveryVerbs, type LocalRecoveryVerbsParts } from './local-recovery-verbs.ts';
 
-const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new' };
+const cedar = { server: { id: 'c', name: 'cedar', rank: 3, addresses: [] }, instance: 'new', ledgerVersion: 15 };
 const status: LocalRecoveryVerbsParts['status'] = {
   failure: null,
   isDuplicated: false,

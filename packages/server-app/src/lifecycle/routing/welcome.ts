@@ -19,6 +19,9 @@ const slowDiskWaitMsMax = 1_000;
 /** The size of a challenge, which is large enough that no two connections get the same one. */
 const challengeBytes = 32;
 
+/** Commands read it to tell whether they support this server. */
+const adminRevision = 1;
+
 const encoder = new TextEncoder();
 
 type WelcomeParts = Pick<
@@ -67,6 +70,7 @@ export async function makeWelcome(
     nonce: hello.nonce,
     server: { key: self, name: own?.name ?? '', rank: own?.rank ?? 0 },
     challenge: Buffer.from(runtime.random(challengeBytes)).toString('base64url'),
+    adminRevision,
     bookings: true,
     instance: peers.instance,
     bootId,

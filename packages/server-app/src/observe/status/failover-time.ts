@@ -8,7 +8,7 @@ import { pollMsMax } from '../../sessions/holds/active-clock.ts';
 import { type NamedPath, pairNotices } from './path-notices.ts';
 import { starvedShare } from './repeated-pauses.ts';
 
-/** What a server has measured about its own speed. Older servers measure nothing. */
+/** What a server has measured about its own speed. A server that has not answered has only its name. */
 export interface ServerSpeed extends Pick<ServerFacts, 'writeMs' | 'pauses'> {
   readonly name: string;
 }

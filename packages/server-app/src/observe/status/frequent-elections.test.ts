@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { type ElectionFacts, frequentElectionNotices } from './frequent-elections.ts';
 
 const nowMs = Date.parse('2030-01-02T12:00:00Z');
-const healthy = { uptimeMs: 86_400_000, longestPauseMs: 0 };
+const healthy = { uptimeMs: 86_400_000, longestPauseMs: 0, noticeDetails: [] };
 
 /** `a` has lost control to `b` this many seconds ago. */
 function changesAt(secondsAgo: readonly number[], reason = 'failover'): ElectionFacts['changes'] {
@@ -46,13 +46,11 @@ it.each(['failback', 'transfer', 'drain', 'alarm', 'certificate', 'stop', 'hando
 const paused = { ...healthy, longestPauseMs: 900 };
 it.each([
   [{ a: healthy, b: healthy }, 'network interruptions between the servers'],
-  [{ a: { uptimeMs: 5_000 }, b: paused }, 'a keeps crashing or being killed'],
+  [{ a: { ...healthy, uptimeMs: 5_000 }, b: paused }, 'a keeps crashing or being killed'],
   [{ a: paused, b: healthy }, 'the process on a is stalling, possibly for lack of CPU time or memory'],
   [{ a: healthy, b: paused }, 'the process on b is stalling, possibly for lack of CPU time or memory'],
   [{ a: { ...healthy, noticeDetails: [notice('CONTROL_GIVEN_UP', '')] } }, 'the disk of a is too slow'],
   [{ a: { ...healthy, writeMs: 800 } }, 'the disk of a is too slow'],
-  // An older server, and one that does not answer.
-  [{ a: {}, b: healthy }, 'crashes or pauses of a, or network interruptions between the servers'],
   [{ b: healthy }, 'crashes or pauses of a, or network interruptions between the servers'],
 ])('finds the likely cause %#', (servers, cause) => {
   expect(textOf({ servers: new Map(Object.entries(servers)) })).toContain(`Likely cause: ${cause}. `);

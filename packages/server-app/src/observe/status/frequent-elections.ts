@@ -79,8 +79,7 @@ function likelyCause(series: readonly ControlChange[], facts: ElectionFacts): st
   if (causes.length > 0) return causes.sort().join('; ');
 
   const network = isLogShared ? 'a slow or unreachable shared log' : 'network interruptions between the servers';
-  // Older servers report neither restarts nor single pauses.
-  const unknown = lastLosses.map(loserOf).filter((name) => servers.get(name)?.uptimeMs === undefined);
+  const unknown = lastLosses.map(loserOf).filter((name) => !servers.has(name));
   return unknown.length === 0 ? network : `crashes or pauses of ${unknown.sort().join(' and ')}, or ${network}`;
 }
 

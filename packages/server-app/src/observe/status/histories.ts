@@ -70,7 +70,7 @@ function twoHistories(servers: readonly ServerWithFacts[]): Histories | undefine
 }
 
 function refusedLeader(servers: readonly ServerWithFacts[]): Histories | undefined {
-  const refusing = servers.find(({ facts }) => facts?.noticeDetails?.some(({ code }) => code === 'NOT_FOLLOWING'));
+  const refusing = servers.find(({ facts }) => facts?.noticeDetails.some(({ code }) => code === 'NOT_FOLLOWING'));
   if (refusing === undefined) return undefined;
   const others = servers.filter((server) => server !== refusing).map(({ name }) => name);
   return { situation: oneAgainstQuorum(refusing.name, others), notice: undefined };

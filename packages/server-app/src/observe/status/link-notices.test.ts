@@ -38,7 +38,12 @@ it.each<[string, Error, DialProgress, RegExp]>([
     connected,
     /connection was rejected: Another/,
   ],
-  ['wrong-server', new LicError('PEER_SAYS_WRONG_RECEIVER', ''), connected, /wrong server: .* lic3 in DNS/],
+  [
+    'wrong-server',
+    new LicError('WRONG_KEY', '', { details: { isKnown: true } }),
+    connected,
+    /wrong server: .* lic3 in DNS/,
+  ],
   ['handshake', new LicError('WRONG_KEY', '', { details: { isKnown: false } }), connected, /DNS .* same license/],
   ['other', system('EHOSTUNREACH', 'no route'), unaccepted, /fail \(no route\)/],
 ])('explains the failure %s', (reason, error, progress, expected) => {

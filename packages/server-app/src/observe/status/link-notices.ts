@@ -1,6 +1,7 @@
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { isNetworkFailure, type LinkFailureReason } from '../../cluster/peers/link-failure.ts';
+import { explainTooOld } from '../../cluster/peers/peer-generations.ts';
 import type { ReportedFailure } from '../../cluster/replica/server-facts.ts';
 
 interface Explanation {
@@ -9,6 +10,7 @@ interface Explanation {
 }
 
 const explanations: Record<LinkFailureReason, (failure: ReportedFailure, server: string) => Explanation> = {
+  'too-old': (_failure, server) => explainTooOld(server),
   refused: ({ address }) => ({
     text: `Connections to ${address} fail: connection refused.`,
     advice:
@@ -68,6 +70,7 @@ export function lostNotice(server: string, { error, waitedMs, failure }: Silence
   });
   if (failure !== undefined) {
     const { text, advice } = explainFailure(failure, server);
+    if (failure.reason === 'too-old') return lost(`The server is refused. ${text}`, advice, 'PEER_TOO_OLD');
     const cause = isNetworkFailure(failure.reason) ? 'NO_CONNECTION' : 'OTHER';
     return lost(`The server does not answer. ${text}`, advice, cause);
   }

@@ -1,6 +1,7 @@
 import { defaultTiming } from '@lic/core/internal';
 import { noticeAt } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
+import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import { linkDownNotice } from './link-notices.ts';
 import { type NamedPath, withMtuAdvice } from './path-notices.ts';
 import { redundancyOf } from './redundancy.ts';
@@ -17,7 +18,7 @@ const lossy: NamedPath = {
 
 function onSharedLog(closed: readonly string[]) {
   const voters = ['a', 'b', 'c'];
-  const known = { state: 'standby', trouble: null, lastApplied: 1, closed } as KnownServer;
+  const known: KnownServer = { ...usualFacts('standby'), closed };
   return redundancyOf({
     roster: {
       voters,

@@ -20,7 +20,7 @@ export function pathsOf(
 ): readonly NamedPath[] {
   return servers.flatMap((from) =>
     servers.flatMap((to) => {
-      const path = gathered.get(from.id)?.paths?.find(({ peer }) => peer === to.id);
+      const path = gathered.get(from.id)?.paths.find(({ peer }) => peer === to.id);
       return path === undefined ? [] : [{ ...path, from: from.name, to: to.name }];
     }),
   );

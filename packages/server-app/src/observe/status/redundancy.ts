@@ -67,8 +67,8 @@ function speedOf({ roster, gathered, paths, timing }: TriadFacts): TriadSpeed {
 /** Whether a server is the leader or could take over, and could be connected to again after a restart. */
 function takesPart(server: KnownServer | undefined): boolean {
   if (server === undefined || (server.state !== 'in-control' && server.state !== 'standby')) return false;
-  if (server.noticeDetails?.some(({ code }) => code === 'LOG_FILES_LOST' || code === 'COMMITS_STALLED')) return false;
-  const isDiskSlow = server.noticeDetails?.some(({ code }) => code === 'DISK_SLOW') === true;
+  if (server.noticeDetails.some(({ code }) => code === 'LOG_FILES_LOST' || code === 'COMMITS_STALLED')) return false;
+  const isDiskSlow = server.noticeDetails.some(({ code }) => code === 'DISK_SLOW');
   const isConnectable = server.closed.length === 0 && server.refusal === undefined && server.isLockedOut !== true;
   return server.trouble === null && !isDiskSlow && isConnectable;
 }
@@ -90,7 +90,7 @@ function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnma
   return [notice('SERVER_BEHIND', 'The server has not acknowledged any entry from the leader in the current term.')];
 }
 
-/** One notice for a pair of servers, or one for each wrong address. Servers up to 0.4.0 don't report their links. */
+/** One notice for a pair of servers, or one for each wrong address. */
 function linkNotices(a: PeerEndpoint, b: PeerEndpoint, gathered: TriadFacts['gathered']): readonly Notice[] {
   if (!gathered.has(a.id) || !gathered.has(b.id)) return [];
   const seenBy = (server: PeerEndpoint, other: PeerEndpoint) =>

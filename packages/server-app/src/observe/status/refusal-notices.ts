@@ -1,6 +1,7 @@
 import { type Notice, notice } from '@lic/protocol';
 import { noticeCodes } from '@lic/protocol/internal';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
+import { explainTooOld } from '../../cluster/peers/peer-generations.ts';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
@@ -33,6 +34,10 @@ export function refusalNotices(
     const isReplaced = peer !== null && !roster.isServer(peer) && roster.find(peer) !== undefined;
     // A handshake times out if a server is paused. The notice about its link says so, and ends with the pause.
     if (isReplaced || misdirected.has(cause) || cause === 'HANDSHAKE_TIMEOUT') continue;
+    if (code === 'PEER_TOO_OLD' && peer !== null) {
+      notices.set(`${code}/${peer}`, tooOldNotice(roster.nameOf(peer)));
+      continue;
+    }
     // The port of a server that dials differs for each connection.
     const host = withoutScheme(address).replace(/:\d+$/, '');
     const who = peer !== null && roster.isServer(peer) ? `${roster.nameOf(peer)} at ${host}` : host;
@@ -46,4 +51,9 @@ export function refusalNotices(
     notices.set(about, notice('LINK_REFUSED', text, options));
   }
   return [...notices.values()];
+}
+
+function tooOldNotice(server: string): Notice {
+  const { text, advice } = explainTooOld(server);
+  return notice('PEER_TOO_OLD', text, { about: server, advice });
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { type KnownServer, noticesOfServer } from './report-notices.ts';
+import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
+import { noticesOfServer } from './report-notices.ts';
 
 it.each([
   [['tls://0.0.0.0:7411'], /^Open .*firewall.*IPv4/],
@@ -7,9 +8,9 @@ it.each([
   [['tcp://lic1:7411'], /^Open .*firewall/],
   [['tls://0.0.0.0:7511'], /^Correct `listen`/],
   [['tls://127.0.0.1:7411'], /^Correct `listen`/],
-  [undefined, /^Correct `listen`.*firewall/],
+  [[], /^Correct `listen`.*firewall/],
 ])('advises for a closed address of a server that listens on %j: %s', (listen, advice) => {
-  const server = { notices: [], closed: ['tls://lic1:7411'], listen } as unknown as KnownServer;
+  const server = { ...usualFacts('standby'), closed: ['tls://lic1:7411'], listen };
   expect(noticesOfServer(server, null)).toMatchObject([
     { code: 'ADDRESS_UNREACHABLE', advice: expect.stringMatching(advice) },
   ]);

@@ -1,6 +1,5 @@
 import { endpointOf } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
-import { noticeFromSentence } from '@lic/protocol/internal';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { AddressFindings } from '../watchers/address-check.ts';
 
@@ -9,7 +8,7 @@ export interface KnownServer extends ServerFacts, AddressFindings {}
 
 /** The notices about one server. `inForce`: the hash of the license in force; null if that is not known for sure. */
 export function noticesOfServer(server: KnownServer, inForce: string | null): readonly Notice[] {
-  const { noticeDetails = server.notices.map(noticeFromSentence), licenseHash, closed, refusal } = server;
+  const { noticeDetails, licenseHash, closed, refusal } = server;
   // A server that still reads the log compares its file with an earlier license.
   const own = noticeDetails
     .filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce)
@@ -25,7 +24,7 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
 }
 
 /** A firewall's refusal looks like a closed port, so only the server's own `listen` tells them apart. */
-function unreachableNotice({ closed, listen = [] }: KnownServer): Notice {
+function unreachableNotice({ closed, listen }: KnownServer): Notice {
   const bound = new Set(listen.map(endpointOf));
   const isBoundAt = (endpoint: string, host: string): boolean => bound.has(endpoint.replace(/^.*:/, `${host}:`));
   const endpoints = closed.map(endpointOf);

@@ -29,7 +29,15 @@ it('the row of a server has what is known about that server, and no empty fields
       relayed: () => new Map([[birch, 2]]),
     },
   });
-  const usual = { addresses: [], lastApplied: 3, stateHash: 'aa', hashIndex: 3, drained: false, clockAlarm: false };
+  const usual = {
+    addresses: [],
+    clients: 0,
+    lastApplied: 3,
+    stateHash: 'aa',
+    hashIndex: 3,
+    drained: false,
+    clockAlarm: false,
+  };
   const seen = { member: 'learner', clockOffsetMs: 5, relays: 2, plain: { clients: 1, servers: ['cedar', 'new'] } };
   expect((await status.report(true)).servers).toStrictEqual([
     { rank: 1, name: 'ash', state: 'in-control', ...usual },

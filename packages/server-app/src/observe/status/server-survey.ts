@@ -119,7 +119,7 @@ export class ServerSurvey {
       drained: ledger.summary().drained.includes(endpoint.id),
       ...(offset === undefined ? {} : { clockOffsetMs: Math.round(offset) }),
       clockAlarm: facts.clockAlarm,
-      ...(facts.clients === undefined ? {} : { clients: facts.clients }),
+      clients: facts.clients,
       ...(facts.diskFreeBytes === undefined ? {} : { diskFreeBytes: facts.diskFreeBytes }),
       ...(relays === undefined ? {} : { relays }),
       ...(facts.plain === undefined ? {} : { plain: this.#plain(facts.plain) }),

@@ -1,4 +1,5 @@
 // The status service of ash, one of the servers ash, birch and cedar, with what it hears from the other two.
+
 import { timingProfiles } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { type ConsensusStatus, LicError, type PeerId, silentLogger } from '@lic/interfaces';
@@ -7,6 +8,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import type { LinkFailure, LinkFailureReason } from '../../cluster/peers/link-failure.ts';
 import type { RivalPriority } from '../../cluster/peers/rival-priority.ts';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
+import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { StatusService, type StatusServiceParts } from './status-service.ts';
@@ -24,10 +26,9 @@ const servers = ['ash', 'birch', 'cedar'].map((name, at) => ({
 
 export const failure = (reason: LinkFailureReason): LinkFailure => ({ reason, address: 'mem://peer:1', detail: '' });
 
-/** The facts that every release reports, with these changes. */
+/** The usual facts, with these changes. */
 export function factsIn(state: ServerFacts['state'], changes: Partial<ServerFacts> = {}): ServerFacts {
-  const applied = { lastApplied: 3, stateHash: 'aa', hashNotes: [] };
-  return { state, pid: null, version: null, ...applied, clockAlarm: false, trouble: null, notices: [], ...changes };
+  return { ...usualFacts(state), ...changes };
 }
 
 /** The offer of another instance, which the server of this rank leads. */

@@ -4,22 +4,13 @@ import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { Json, PeerCalls } from '../../cluster/peers/peer-calls.ts';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
+import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
 import { yieldingNotice } from '../../sessions/yielding-wait.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
-const facts = {
-  state: 'standby' as const,
-  pid: 1,
-  version: '1.0.0',
-  lastApplied: 3,
-  stateHash: 'aa',
-  hashNotes: [],
-  clockAlarm: false,
-  trouble: null,
-  notices: [],
-};
+const facts = usualFacts('standby');
 
 function status(state: ConsensusState, leader: string): StatusServiceParts['status'] {
   return {

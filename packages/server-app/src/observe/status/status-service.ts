@@ -240,7 +240,7 @@ export class StatusService {
     // Nothing listens at a replaced machine's address, of course, and the notice about that address has the edit to make.
     const isOutdated = ({ code }: Notice, name: string): boolean =>
       code === 'ADDRESS_UNREACHABLE' &&
-      [...gathered.values()].some(({ noticeDetails = [] }) =>
+      [...gathered.values()].some(({ noticeDetails }) =>
         noticeDetails.some(({ id }) => id === `ADDRESS_OUTDATED/${name}`),
       );
     const notices = [

@@ -101,9 +101,6 @@ describe('after a failed dial to cedar', () => {
   it.each<Case>([
     ['it has to start if birch does not hear it either', withBirch('refused', { heard: [ash], unlinked: [] }), start],
     ['the link has failed if birch hears it', withBirch('timeout', { heard: [ash, cedar] }), reconnect],
-    ['the link has failed if an older birch lists no failure', withBirch('timeout', { unlinked: [] }), reconnect],
-    ['it has to start if an older birch lists one', withBirch('refused', { unlinked: [{ peer: cedar }] }), start],
-    ['it has to start if birch reports no links', withBirch('refused', {}), start],
     ['a rejected certificate is a fault', withBirch('certificate', {}), ['reconnect cedar ash (linkFault)']],
     [
       'a failed handshake is no fault if cedar was seen in another instance',
@@ -197,7 +194,6 @@ describe('on the recovered ash', () => {
 
   it.each<Case>([
     ['two old servers with a leader are a choice', beside([birch, old], [cedar, 'none']), choice],
-    ['so are two of an older release', beside([birch, offerOf(2)], [cedar, 'none']), choice],
     [
       'two old servers without a leader are not',
       beside([birch, 'none'], [cedar, 'none']),

@@ -13,7 +13,6 @@ import { isNetworkFailure } from '../../cluster/peers/link-failure.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import { joinedMembers } from '../../cluster/rivals/instance-members.ts';
 import type { Yielding } from '../../cluster/rivals/rival-watch.ts';
@@ -107,7 +106,7 @@ function otherInstance(parts: TriadSituationParts, seen: readonly PeerEndpoint[]
   const recent = ({ id }: PeerEndpoint) => sightings.since(id, sinceMs);
   const priorities = [...seen.map(recent), ...seen.map(({ id }) => sightings.last(id))].map((one) => one?.priority);
   const priority = priorities.find((one) => one !== undefined);
-  // Servers up to 1.0.0 don't name the servers of their instance.
+  // Only a leader names the servers of its instance.
   const ranks = seen.map(({ rank }) => rank);
   const { members = ranks, voters = ranks } = priority ?? {};
   return {
@@ -142,7 +141,7 @@ function silenceOf(
   if (!isNetworkFailure(reason)) return { hasLinkFault: sightings.last(id) === undefined };
   // Another server may have answered before it could notice that this one has just died.
   if (earlierFailures.get(id) === undefined) return {};
-  const witness = roster.servers.find((server) => hears(gathered.get(server.id), id));
+  const witness = roster.servers.find((server) => gathered.get(server.id)?.heard.includes(id));
   return { heardBy: witness?.name };
 }
 
@@ -151,18 +150,13 @@ function cutFrom(parts: TriadSituationParts, { gathered }: Survey, { rank }: Sur
   const { roster, sightings } = parts;
   const id = roster.servers.find((server) => server.rank === rank)?.id;
   if (id === undefined) return [];
-  const failed = gathered.get(id)?.unlinked?.filter(({ failure }) => isNetworkFailure(failure?.reason)) ?? [];
+  const failed = gathered.get(id)?.unlinked.filter(({ failure }) => isNetworkFailure(failure?.reason)) ?? [];
   const priority = sightings.last(id)?.priority;
   const offered = priority?.rank === rank ? (priority.cutFrom ?? []) : [];
   return namesWhere(
     roster.servers,
     (other) => failed.some(({ peer }) => peer === other.id) || offered.includes(other.rank),
   );
-}
-
-/** Servers up to 1.0.0 report only the links that are down, and those up to 0.4.0 none. */
-function hears(facts: ServerFacts | undefined, id: PeerId): boolean {
-  return facts?.heard?.includes(id) ?? facts?.unlinked?.every(({ peer }) => peer !== id) ?? false;
 }
 
 function namesWhere(servers: readonly PeerEndpoint[], isWanted: (server: PeerEndpoint) => boolean): string[] {

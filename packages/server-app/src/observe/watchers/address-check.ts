@@ -22,11 +22,7 @@ export interface AddressFindings {
 }
 
 const nothingFound: AddressFindings = { closed: [] };
-/** Servers up to 0.4.0 send and read only the closed addresses. */
-const findingsSchema = z.union([
-  z.object({ closed: z.array(z.string()), refusal: reportedFailureSchema.optional() }),
-  z.array(z.string()).transform((closed) => ({ closed })),
-]);
+const findingsSchema = z.object({ closed: z.array(z.string()), refusal: reportedFailureSchema.optional() });
 
 /** The repeated check of one process of a server. */
 interface Check {
@@ -54,10 +50,7 @@ export class AddressCheck {
   constructor(parts: Parts) {
     this.#parts = parts;
     const { calls, peers } = parts;
-    calls.handle('status.dialBack', async (params, from) => {
-      const found = await this.#seenFromHere(from);
-      return params === null ? found.closed : found;
-    });
+    calls.handle('status.dialBack', (_params, from) => this.#seenFromHere(from));
     peers.onChange(() => this.start());
   }
 
@@ -84,7 +77,8 @@ export class AddressCheck {
     if (peers.peers().length === 0) return { closed: (await this.#seenFromHere(id)).closed };
     // A machine may resolve its own name in another way than all others do.
     const checker = peers.peers().find((peer) => peers.isUp(peer));
-    const answer = checker && (await calls.call(checker, 'status.dialBack', {}, 2 * waitMs).catch(() => []));
+    // A server of 1.1.0 answers in another form if the parameters are null.
+    const answer = checker && (await calls.call(checker, 'status.dialBack', {}, 2 * waitMs).catch(() => undefined));
     return findingsSchema.safeParse(answer).data ?? nothingFound;
   }
 

@@ -96,27 +96,4 @@ describe('nothing is stopped or recorded', () => {
     ]);
     expect(await incidents(first)).toEqual([]);
   });
-
-  it('for a rival that refuses before any proof, as servers before 0.2.0 do, but the notice is critical', {
-    tags: 'slow',
-  }, async () => {
-    const cluster = await recoveredOnThird();
-    const { name, address } = cluster.server(1);
-    const runtime = cluster.world.runtime('released');
-    await cluster.network
-      .transport(name)({ runtime, logger: cluster.server(1).logger })
-      .listen(address, {
-        onConnection: (connection) =>
-          connection.onFrame(() => {
-            connection.send(Buffer.from(`\x03${JSON.stringify({ code: 'OTHER_INSTANCE' })}`));
-            connection.close();
-          }),
-      });
-    await cluster.run(3_000);
-    expect(await answers(cluster)).toEqual({ 3: 'granted' });
-    expect(await rivalNotices(cluster, cluster.server(3))).toMatchObject([
-      { severity: 'critical', text: expect.stringContaining('primary') },
-    ]);
-    expect(await incidents(cluster.server(3))).toEqual([]);
-  });
 });
