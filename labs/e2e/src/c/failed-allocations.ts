@@ -5,7 +5,7 @@ import { createServer } from 'node:tls';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect } from 'vitest';
-import { releasedBuild } from './released.ts';
+import { releasedBuild } from './shipped-libraries.ts';
 import { signatureCases } from './signatures.ts';
 
 /** What became of the processes of one search: see clients/c/tests/allocations. */

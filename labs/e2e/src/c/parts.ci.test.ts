@@ -10,7 +10,7 @@ import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { germanLocale, missingLocales, sanitizedBuild, titled } from './builds.ts';
 import { trial } from './licenses.ts';
-import { publicFunctions } from './released.ts';
+import { publicFunctions } from './shipped-libraries.ts';
 import { signatureCases } from './signatures.ts';
 
 const vectors = {

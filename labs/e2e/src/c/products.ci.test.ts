@@ -25,7 +25,7 @@ import {
   windowsOpenssl,
 } from './builds.ts';
 import { singleSeat, trial } from './licenses.ts';
-import { missingForReleased, releasedBuild, unpackedRelease } from './released.ts';
+import { missingForReleased, releasedBuild, unpackedRelease } from './shipped-libraries.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 

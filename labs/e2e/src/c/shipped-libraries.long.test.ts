@@ -1,4 +1,4 @@
-// The released libraries for the platforms that CI leaves out, and the slow tests of their OpenSSL.
+// The shipped libraries for the platforms that CI leaves out, and the slow tests of their OpenSSL.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { cSources } from '@lic/support/c-build';
@@ -20,7 +20,7 @@ import {
   symbolsOf,
   unpackedRelease,
   zig,
-} from './released.ts';
+} from './shipped-libraries.ts';
 
 const missing =
   missingForReleased('clang', 'openssl', 'pkg-config', 'qemu-aarch64-static', 'x86_64-w64-mingw32-gcc') ||

@@ -1,4 +1,4 @@
-// The released libraries for Linux on x64. products.ci.test.ts runs them inside host programs.
+// The shipped libraries for Linux on x64. products.ci.test.ts runs them inside host programs.
 import { createPrivateKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ import {
   releasedBuild,
   symbolsOf,
   unpackedRelease,
-} from './released.ts';
+} from './shipped-libraries.ts';
 import { signatureCases } from './signatures.ts';
 
 const missing = missingForReleased('openssl', 'pkg-config', 'strace');
