@@ -8,7 +8,7 @@ const slowFiles: readonly string[] = [
   'labs/e2e/src/operations/one-key.long.test.ts',
   'labs/e2e/src/shared-log.ci.test.ts',
   'labs/e2e/src/console/console.ci.test.ts',
-  'labs/e2e/src/released/upgrade.long.test.ts',
+  'labs/e2e/src/released/upgrade.ci.test.ts',
   'labs/e2e/src/browser/page.ci.test.ts',
   'packages/consensus-etcd/src/engine/contract.ci.test.ts',
   'labs/e2e/src/run-and-agent.ci.test.ts',

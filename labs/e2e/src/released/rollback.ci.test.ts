@@ -4,25 +4,18 @@ import { join } from 'node:path';
 import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
 import { hourMs } from '@lic/interfaces/internal';
 import { previousRelease, releases } from '@lic/support/releases';
-import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
+import { outputOf } from './command-output.ts';
 import { describePreviousRelease } from './previous-release.ts';
 import { today, type Version } from './releases.ts';
 import { restartAs } from './rolling-upgrade.ts';
 import { clientOf, features } from './seats.ts';
 
 const ranks = [1, 2, 3];
-
-/** Runs a command of some version, which must succeed, and returns its output. */
-async function run({ lic }: Version, ...args: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await runLic(args, {}, '', lic);
-  expect(code, `lic ${args.join(' ')}: ${stdout}${stderr}`).toBe(0);
-  return stdout;
-}
 
 const snapshotsOf = async (triad: TriadUnderTest, name: string): Promise<readonly string[]> =>
   (await readdir(join(triad.dataOf(name), 'log'))).filter((file) => file.endsWith('.snap'));
@@ -55,7 +48,8 @@ describePreviousRelease((released) => {
   }, async () => {
     const settings = ['failback=sticky', 'snapshotEntries=40'];
     await using triad = await TriadUnderTest.start(features, settings, 'tcp', {}, released().lic);
-    const ask = (version: Version, ...args: readonly string[]) => run(version, ...args, '--dir', triad.triadPath);
+    const ask = (version: Version, ...args: readonly string[]) =>
+      outputOf(version, [...args, '--dir', triad.triadPath]);
     await using ann = clientOf(released(), triad, 'tcp', 'ann');
     await using ben = clientOf(today, triad, 'tcp', 'ben');
     const watch = new GrantWatch();
@@ -101,6 +95,6 @@ describePreviousRelease((released) => {
     expect(await ask(released(), 'policy', 'show')).toContain('eve');
     await ben.returnBorrow(store);
     expect(JSON.parse(await ask(released(), 'report', 'verify', '--json'))).toMatchObject({ holds: true });
-    await run(released(), 'restore', backup, '--check');
+    await outputOf(released(), ['restore', backup, '--check']);
   });
 });

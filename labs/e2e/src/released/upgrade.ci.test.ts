@@ -13,6 +13,7 @@ import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
 import { describePreviousRelease } from './previous-release.ts';
 import { today, type Version } from './releases.ts';
+import { restartAs } from './rolling-upgrade.ts';
 import { clientOf, features } from './seats.ts';
 
 /** How long one operation has its seat, ms. */
@@ -66,10 +67,7 @@ describePreviousRelease((released) => {
     ];
     for (const [rank, version] of steps) {
       expect(await raisesIn(triad), 'the rules stay those that all servers know').toEqual([]);
-      await triad.stopServer(rank);
-      triad.lic = version.lic;
-      triad.startServer(rank);
-      await triad.healthyLeader();
+      await restartAs(triad, rank, version);
       await load.completes(clients.length);
       expect(await heldIn(triad)).toEqual(held);
       // The state hash covers the usage record, so servers of both versions must record this action alike.
@@ -87,7 +85,7 @@ describePreviousRelease((released) => {
     expect(await triad.agreed()).toMatchObject({ sessions: 0, grants: [] });
   });
 
-  it('leaves stored data that the current version reads completely', { timeout: 90_000 }, async () => {
+  it('leaves stored data that the current version reads completely', { tags: 'long', timeout: 90_000 }, async () => {
     const settings = ['failback=sticky', 'snapshotEntries=20'];
     await using triad = await TriadUnderTest.start(features, settings, 'tcp', {}, released().lic);
     const ask = async (...args: readonly string[]): Promise<unknown> => {
