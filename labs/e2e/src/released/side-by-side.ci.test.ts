@@ -1,6 +1,8 @@
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runLic } from '@lic/support/run-lic';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { administer } from './administration.ts';
 import { describePreviousRelease } from './previous-release.ts';
@@ -25,4 +27,18 @@ describePreviousRelease((released) => {
   it("as servers, with today's client and command over tcp", () => play(today, released(), 'tcp'));
   it("as client and command, with today's servers over tcp", { tags: 'long' }, () => play(released(), today, 'tcp'));
   it("as servers, with today's client and command over tls", { tags: 'long' }, () => play(today, released(), 'tls'));
+
+  it("as a lone server, answers today's command without a quorum and while forming", { tags: 'long' }, async () => {
+    await using triad = await TriadUnderTest.start(features, [], 'tcp', {}, released().lic);
+    const status = () => runLic(['status', '--dir', triad.triadPath]);
+    const untilHeadline = (start: string) => until(start, async () => (await status()).stdout.startsWith(start));
+    for (const rank of [2, 3]) await triad.stopServer(rank, 'SIGKILL');
+    await untilHeadline('No quorum');
+
+    await triad.stopServer(1);
+    await rm(triad.dataOf('primary'), { recursive: true });
+    triad.startServer(1, [], ['--new']);
+    await untilHeadline('Forming');
+    expect(await status()).toMatchObject({ stdout: expect.stringContaining('secondary-1'), stderr: '' });
+  });
 });
