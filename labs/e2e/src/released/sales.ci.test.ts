@@ -1,6 +1,5 @@
 // The office is reached only through public exports, commands and HTTP, which stay whatever becomes of its files.
 import { readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { createClient } from '@lic/client';
 import { keyIdOf } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
@@ -19,13 +18,13 @@ import { OfficeService } from '@lic/vendor/service';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { unpackLogs } from './packed-logs.ts';
-import { nameOf, servedSince, today } from './releases.ts';
+import { servedSince, today } from './releases.ts';
 import { activationOf, openDesktop, type SalesAnswers, shopOrders } from './sales.ts';
-import { copyOf, sampleOf } from './sample.ts';
+import { unpackSample } from './sample.ts';
 
 describe.each(servedSince('0.5.0'))('what $version has sold', async (release) => {
-  const sample = join(sampleOf(nameOf(release)), 'sales');
-  const read = (name: string): Promise<string> => readFile(join(sample, name), 'utf8');
+  await using sample = await unpackSample(release, 'sales');
+  const read = (name: string): Promise<string> => readFile(sample.at(name), 'utf8');
   const { atMs, keys, replacedKey, releasedToken, shopToken, customers }: SalesAnswers = JSON.parse(
     await read('answers.json'),
   );
@@ -36,7 +35,7 @@ describe.each(servedSince('0.5.0'))('what $version has sold', async (release) =>
 
   beforeEach(async () => {
     vi.setSystemTime(atMs + hourMs / 2);
-    copy = await copyOf(sample);
+    copy = await unpackSample(release, 'sales');
     const service = await OfficeService.open(new Office(copy.at('office')), { signers: [signer], version: 'today' });
     const listener = await ws()({ runtime, logger: silentLogger }).listen('ws://127.0.0.1:0', {
       onRequest: service.handle,

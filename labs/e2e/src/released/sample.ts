@@ -1,34 +1,31 @@
-import { cp, readdir, readFile, rename } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { extract } from 'tar';
+import type { Release } from './releases.ts';
 
-/** The directory with the data that a release has stored. */
-export const sampleOf = (name: string): string => join(import.meta.dirname, 'samples', name);
+/** The path of the archive with the data that a release has stored. */
+export const archiveOf = ({ version }: Release): string => join(import.meta.dirname, 'samples', `${version}.tar.gz`);
 
-/** `status` is the last output of the release's own `lic status`. */
-export async function readSample(
-  sample: string,
-): Promise<{ readonly status: StatusReport; readonly vendorKey: string }> {
-  const read = (path: string): Promise<string> => readFile(join(sample, path), 'utf8');
-  return { status: JSON.parse(await read('status.json')), vendorKey: (await read('triad/vendor/vendor.pub')).trim() };
-}
-
-/** Git would obey a sample's own `.gitignore` and `.gitattributes`, so they are stored with this ending. */
-const gitFileEnding = '.stored';
-
-/** Gives git's files in a new sample the ending with which they are stored. */
-export async function renameGitFiles(directory: string): Promise<void> {
-  for (const name of await readdir(directory, { recursive: true }))
-    if (basename(name).startsWith('.git')) await rename(join(directory, name), join(directory, name + gitFileEnding));
-}
-
-/** A copy that a test may change. Git's files have their names again. */
-export async function copyOf(sample: string): Promise<TemporaryDirectory> {
+/**
+ * Unpacks a release's sample into a directory that the test may change.
+ *
+ * @param part A directory of the archive, such as `shop/postgres`. Only its contents are unpacked. Default: all.
+ */
+export async function unpackSample(release: Release, part?: string): Promise<TemporaryDirectory> {
   const directory = await TemporaryDirectory.make();
-  await cp(sample, directory.path, { recursive: true });
-  for (const name of await readdir(directory.path, { recursive: true }))
-    if (name.endsWith(gitFileEnding))
-      await rename(directory.at(name), directory.at(name.slice(0, -gitFileEnding.length)));
+  const paths = part === undefined ? [] : [part];
+  const strip = part?.split('/').length ?? 0;
+  // The files are small, so synchronous writes are much faster.
+  extract({ file: archiveOf(release), cwd: directory.path, strip, strict: true, noMtime: true, sync: true }, paths);
   return directory;
+}
+
+/** Reads what tests expect of an unpacked sample's triad. `status` is the last output of the release's `lic status`. */
+export async function readTriadFacts(
+  sample: TemporaryDirectory,
+): Promise<{ readonly status: StatusReport; readonly vendorKey: string }> {
+  const read = (path: string): Promise<string> => readFile(sample.at(path), 'utf8');
+  return { status: JSON.parse(await read('status.json')), vendorKey: (await read('triad/vendor/vendor.pub')).trim() };
 }

@@ -1,51 +1,77 @@
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { checkUsage } from '@lic/core';
+import { ledgerVersions } from '@lic/core/internal';
 import { prepareTriadDirectory } from '@lic/server/src/site/triad/triad-directory.ts';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { freeBasePort } from '@lic/support/free-ports';
+import { LicProcess } from '@lic/support/lic-process';
+import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { describe, expect, it } from 'vitest';
 import { unpackLogs } from './packed-logs.ts';
-import { nameOf, selectedReleases } from './releases.ts';
-import { copyOf, readSample, sampleOf } from './sample.ts';
+import { servedSince } from './releases.ts';
+import { readTriadFacts, unpackSample } from './sample.ts';
 
-describe.each(selectedReleases)('what $version has stored', async (release) => {
-  const sample = sampleOf(nameOf(release));
-  const { status, vendorKey } = await readSample(sample);
+/** Servers and commands connect to the configured servers, so these get ports that no other test uses. */
+async function moveToFreePorts(sample: TemporaryDirectory): Promise<void> {
+  await prepareTriadDirectory({ directory: sample.at('triad'), basePort: await freeBasePort(), overrides: {} });
+}
 
-  it('starts three current servers', async () => {
-    const directory = await copyOf(sample);
-    await unpackLogs(directory.path);
-    await using triad = await TriadUnderTest.reopen(directory.path, 'tls');
+describe.each(servedSince('0.0.0'))('what $version has stored', (release) => {
+  it('starts three current servers, which keep its state and activate their ledger version', async () => {
+    await using sample = await unpackSample(release);
+    const { status } = await readTriadFacts(sample);
+    await unpackLogs(sample.at('triad'));
+    await using triad = await TriadUnderTest.reopen(sample.path, 'tls');
     await triad.healthyLeader();
-    const { grants, licenseHash } = await triad.status();
+    // `lic triad` rewrites the configurations, so no server holds the upgrade.
+    await triad.until('the upgrade is complete', ({ ledgerVersion }) => ledgerVersion === ledgerVersions.max);
+    const { grants, licenseHash } = await triad.agreed();
     expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
+    const access = ['--dir', triad.triadPath, '--json'];
+    expect(JSON.parse((await lic('consume', 'render', ...access)).stdout)).toMatchObject({ left: 94 });
+  });
+
+  it('recovers a triad from the data of one server', async () => {
+    await using sample = await unpackSample(release);
+    const { status } = await readTriadFacts(sample);
+    await unpackLogs(sample.at('triad/primary'));
+    await moveToFreePorts(sample);
+    await using _survivor = new LicProcess('serve', '-c', sample.at('triad/primary/config.yaml'));
+    const ask = (...args: readonly string[]) => lic(...args, '--dir', sample.at('triad'), '--json');
+    await expect.poll(() => ask('recover', '--yes')).toMatchObject({ code: 0 });
+    await expect
+      .poll(async () => JSON.parse((await ask('status')).stdout))
+      .toMatchObject({
+        quorum: true,
+        licenseHash: status.licenseHash,
+        grants: status.grants.map(({ id }) => ({ id })),
+      });
   });
 
   // Version 0.0.0 has no backups.
   if (release.ledgerVersion < 8) return;
 
   it('is restored from its backup, with licenses, policy, administrators and usage record', async () => {
-    const directory = await copyOf(sample);
-    for (const server of serverNames) await rm(directory.at('triad', server, 'data'), { recursive: true });
-    // A restore asks the configured servers, so they get ports that no other test uses.
-    await prepareTriadDirectory({ directory: directory.at('triad'), basePort: await freeBasePort(), overrides: {} });
-    const config = directory.at('triad/primary/config.yaml');
-    const restored = await lic('restore', directory.at('triad.backup'), '-c', config, '--yes', '--json');
+    await using sample = await unpackSample(release);
+    const { status, vendorKey } = await readTriadFacts(sample);
+    const { last } = await checkUsage(linesOfPaths([sample.at('triad/primary/data')]), { vendorKey });
+    for (const server of serverNames) await rm(sample.at('triad', server, 'data'), { recursive: true });
+    await moveToFreePorts(sample);
+    const config = sample.at('triad/primary/config.yaml');
+    const restored = await lic('restore', sample.at('triad.backup'), '-c', config, '--yes', '--json');
     expect(restored).toMatchObject({ code: 0, stderr: '' });
 
-    await using triad = await TriadUnderTest.reopen(directory.path, 'tls');
+    await using triad = await TriadUnderTest.reopen(sample.path, 'tls');
     await triad.healthyLeader();
     const { grants, licenseHash } = await triad.status();
     expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
     const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', vendorKey, '--json'];
     const as = async (name: string, ...args: readonly string[]): Promise<unknown> =>
-      JSON.parse((await lic(...args, ...access, '--token-file', directory.at(`${name}.secret`))).stdout);
+      JSON.parse((await lic(...args, ...access, '--token-file', sample.at(`${name}.secret`))).stdout);
     expect(await as('olga', 'policy', 'show')).toMatchObject({ text: expect.stringContaining('includeBorrow') });
     expect(await as('rolf', 'policy', 'show')).toMatchObject({ code: 'UNAUTHORIZED' });
-    const { last } = await checkUsage(linesOfPaths([join(sample, 'triad/primary/data')]), { vendorKey });
     expect(await as('olga', 'report', 'verify', '--known', `${last?.record}:${last?.hash}`)).toMatchObject({
       broken: null,
       first: { record: 1 },

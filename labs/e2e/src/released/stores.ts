@@ -24,7 +24,7 @@ export async function dumpDatabase(cluster: PostgresCluster, name: string, path:
 export async function restoreDump(cluster: PostgresCluster, path: string): Promise<RestoredDatabase> {
   const name = `restored${++databases}`;
   const url = await cluster.createDatabase(name);
-  // psql may run as another user, who can't read the repository.
+  // psql may run as another user, who can't read the unpacked sample.
   const dump = cluster.directory.at(`${name}.sql`);
   await writeFile(dump, await readFile(path));
   await cluster.primary.run('psql', '-Xq', '-v', 'ON_ERROR_STOP=1', '-d', name, '-f', dump);

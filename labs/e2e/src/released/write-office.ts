@@ -58,8 +58,7 @@ export async function writeOffice({ lic }: Version, directory: string): Promise<
   await sell('single', '--product', 'studio=1', '--for', '2098-12-31', '--host-id', hostId);
   await sell('trial', '--product', 'studio=1', '--trial', '30d');
 
-  // The office's .gitignore would keep the key out of git, and .lic has only locks.
-  await cp(at('office'), directory, { recursive: true, filter: (path) => !basename(path).startsWith('.') });
+  await cp(at('office'), directory, { recursive: true });
   await cp(key, join(directory, 'vendor.key'));
   await writeFile(join(directory, 'vendor.pub'), triad.vendorKey);
   await writeFile(join(directory, 'customers.json'), await run(['customers', '--json']));

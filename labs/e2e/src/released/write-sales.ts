@@ -9,7 +9,6 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { packLogs } from './packed-logs.ts';
 import type { Version } from './releases.ts';
 import { activationOf, openDesktop, type SalesAnswers, shopOrders, vendor } from './sales.ts';
-import { renameGitFiles } from './sample.ts';
 
 /** Writes a served office and its customers' machines into `directory`, as `samples/README.md` lists them. */
 export async function writeSales({ lic, library }: Version, directory: string): Promise<void> {
@@ -76,6 +75,5 @@ export async function writeSales({ lic, library }: Version, directory: string): 
   for (const name of ['office', 'desktop', 'desktop.store', 'server', 'vendor.key', 'vendor.pub'])
     await cp(scratch.at(name), join(directory, name), { recursive: true, filter });
   await writeFile(join(directory, 'answers.json'), `${JSON.stringify(answers, null, 2)}\n`);
-  await renameGitFiles(directory);
   await packLogs(directory);
 }

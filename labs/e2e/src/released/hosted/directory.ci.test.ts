@@ -2,9 +2,8 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { describe } from 'vitest';
 import { between, servedSince } from '../releases.ts';
 import { testHostedSample } from './hosted-cases.ts';
-import { hostedSampleOf } from './hosted-sample.ts';
 import { testImportedCustomers } from './imported-cases.ts';
-import type { OpenStore } from './served-seats.ts';
+import type { HostedSample, OpenStore } from './served-seats.ts';
 
 /** The file with which a store notices that it is a copy, and the directory of the empty file that it names. */
 const restoreWatches = {
@@ -23,6 +22,7 @@ const openDirectory: OpenStore = async (copy, name, arrival) => {
 };
 
 describe.each(servedSince('0.7.0'))('the hosted seats that $version has kept in a directory', (release) => {
-  testHostedSample(hostedSampleOf(release, 'directory'), openDirectory);
-  if (between('0.8.0').includes(release)) testImportedCustomers(hostedSampleOf(release, 'directory'), openDirectory);
+  const sample: HostedSample = { release, kind: 'directory', openStore: openDirectory };
+  testHostedSample(sample);
+  if (between('0.8.0').includes(release)) testImportedCustomers(sample);
 });

@@ -6,7 +6,7 @@ import { verbResults } from '@lic/protocol/internal/api';
 import { listProfiles } from '@lic/server/src/remote/hosted-profiles.ts';
 import { expect, it, vi } from 'vitest';
 import { teamPolicy } from './hosted-sample.ts';
-import { type Arrival, type OpenStore, ServedSeats } from './served-seats.ts';
+import { type Arrival, type HostedSample, ServedSeats } from './served-seats.ts';
 
 const unauthorized = { code: 'REFUSED', details: { code: 'UNAUTHORIZED' } };
 
@@ -34,8 +34,8 @@ async function expectWholeTeam(served: ServedSeats): Promise<void> {
 }
 
 /** Defines the tests that a sample's `hosted/` passes in each store. Each test gets a copy of its own. */
-export function testHostedSample(sample: string, openStore: OpenStore): void {
-  const serve = (arrival: Arrival) => ServedSeats.start(sample, openStore, arrival);
+export function testHostedSample(sample: HostedSample): void {
+  const serve = (arrival: Arrival) => ServedSeats.start(sample, arrival);
 
   it('serves the same seats and the activated product after an upgrade, even without the office', async () => {
     const served = await serve('inPlace');

@@ -1,13 +1,5 @@
 // What the writer of a sample's `hosted/` and its tests have in common.
-import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
-import { nameOf, type Release } from '../releases.ts';
-import { sampleOf } from '../sample.ts';
-import type { StoreKind } from '../stores.ts';
-
-/** The directory with the office and the hosted seats in one kind of store, their keys and their `answers.json`. */
-export const hostedSampleOf = (release: Release, kind: StoreKind): string =>
-  join(sampleOf(nameOf(release)), 'hosted', kind);
 
 /** What a customer has got with its sale. */
 export interface HostedSale {

@@ -3,7 +3,7 @@ import { checkUsage } from '@lic/core';
 import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { type HostedSale, oldKeys, periodOf } from './hosted-sample.ts';
-import { type OpenStore, ServedSeats } from './served-seats.ts';
+import { type HostedSample, ServedSeats } from './served-seats.ts';
 
 /** The code with which a checkout with this key is denied, or `granted`. */
 async function checkoutWith(served: ServedSeats, key: string): Promise<string> {
@@ -15,9 +15,9 @@ async function checkoutWith(served: ServedSeats, key: string): Promise<string> {
 }
 
 /** Defines the tests of the imported customers in a sample's `hosted/`, one of whom has personal keys. */
-export function testImportedCustomers(sample: string, openStore: OpenStore): void {
+export function testImportedCustomers(sample: HostedSample): void {
   it('has the same personal keys, and a product that was activated with one', async () => {
-    const served = await ServedSeats.start(sample, openStore, 'inPlace');
+    const served = await ServedSeats.start(sample, 'inPlace');
     const { firm, keys, users, status, usage } = served.answers.imported!;
     const server = await served.connect(firm);
     const { grants, pools, licenseHash } = status;
@@ -49,7 +49,7 @@ export function testImportedCustomers(sample: string, openStore: OpenStore): voi
   });
 
   it('has the same imported customers with their old keys, and renews the subscriber who has returned', async () => {
-    const served = await ServedSeats.start(sample, openStore, 'inPlace');
+    const served = await ServedSeats.start(sample, 'inPlace');
     const { exported, orders, shopToken, firm } = served.answers.imported!;
     const ask = async (...args: readonly string[]): Promise<unknown> =>
       JSON.parse(await served.clerk(...args, '--json'));

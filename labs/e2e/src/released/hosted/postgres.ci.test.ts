@@ -3,9 +3,8 @@ import { beforeAll, beforeEach, describe } from 'vitest';
 import { between, servedSince } from '../releases.ts';
 import { restoreDump, stampInPlace } from '../stores.ts';
 import { testHostedSample } from './hosted-cases.ts';
-import { hostedSampleOf } from './hosted-sample.ts';
 import { testImportedCustomers } from './imported-cases.ts';
-import type { OpenStore } from './served-seats.ts';
+import type { HostedSample, OpenStore } from './served-seats.ts';
 
 let cluster: PostgresCluster;
 
@@ -41,6 +40,7 @@ const openDatabase: OpenStore = async (copy, name, arrival) => {
 };
 
 describe.each(servedSince('0.7.0'))('the hosted seats that $version has kept in PostgreSQL', (release) => {
-  testHostedSample(hostedSampleOf(release, 'postgres'), openDatabase);
-  if (between('0.8.0').includes(release)) testImportedCustomers(hostedSampleOf(release, 'postgres'), openDatabase);
+  const sample: HostedSample = { release, kind: 'postgres', openStore: openDatabase };
+  testHostedSample(sample);
+  if (between('0.8.0').includes(release)) testImportedCustomers(sample);
 });

@@ -14,9 +14,10 @@ import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
 import { expect, onTestFinished, vi } from 'vitest';
-import { today } from '../releases.ts';
+import { type Release, today } from '../releases.ts';
 import { activationOf, openDesktop } from '../sales.ts';
-import { copyOf } from '../sample.ts';
+import { unpackSample } from '../sample.ts';
+import type { StoreKind } from '../stores.ts';
 import type { HostedAnswers, HostedSale } from './hosted-sample.ts';
 
 /** How long the upgrade or the restore has taken. That is less than a lease, so the holders still have their seats. */
@@ -27,6 +28,13 @@ export type Arrival = 'restored' | 'inPlace';
 
 /** Makes the copy of a sample's office or seats ready for use, and resolves to its path or URL. */
 export type OpenStore = (copy: TemporaryDirectory, name: 'office' | 'seats', arrival: Arrival) => Promise<string>;
+
+/** What a release has stored in one kind of store, and how to open it. */
+export interface HostedSample {
+  readonly release: Release;
+  readonly kind: StoreKind;
+  readonly openStore: OpenStore;
+}
 
 /** What {@link ServedSeats.start} has opened. */
 interface Opened {
@@ -56,9 +64,9 @@ export class ServedSeats {
   }
 
   /** Serves the sample until the test ends. The office is always in place, and `arrival` concerns the seats. */
-  static async start(sample: string, openStore: OpenStore, arrival: Arrival): Promise<ServedSeats> {
+  static async start({ release, kind, openStore }: HostedSample, arrival: Arrival): Promise<ServedSeats> {
     // These callbacks run in reverse order.
-    const copy = await copyOf(sample);
+    const copy = await unpackSample(release, `hosted/${kind}`);
     onTestFinished(async () => {
       vi.useRealTimers();
       vi.unstubAllEnvs();
@@ -78,7 +86,7 @@ export class ServedSeats {
     const network = { isOfficeReachable: true };
     const officeUrl = await serveOffice(office, copy, network);
     const secret = parseHostingSecret(await read('hosting.secret'));
-    if (secret === undefined) throw new Error(`The hosting secret of ${sample} can't be read.`);
+    if (secret === undefined) throw new Error(`The hosting secret of ${release.version} can't be read.`);
     const settings = { officeUrl, secret, data: seats, listen: '127.0.0.1:0', logger: silentLogger };
     const hosting = await openHostingService(settings);
     onTestFinished(() => hosting[Symbol.asyncDispose]());

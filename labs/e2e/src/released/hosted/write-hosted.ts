@@ -9,7 +9,6 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import type { Version } from '../releases.ts';
 import { openDesktop, vendor } from '../sales.ts';
-import { renameGitFiles } from '../sample.ts';
 import { dumpDatabase, type StoreKind } from '../stores.ts';
 import { type HostedAnswers, type HostedSale, oldKeys, teamPolicy } from './hosted-sample.ts';
 import { importCustomers } from './write-imported.ts';
@@ -49,7 +48,6 @@ export async function writeHosted(version: Version, kind: StoreKind, directory: 
     else await dumpDatabase(cluster, name, join(directory, `${name}.sql`));
   }
   await writeFile(join(directory, 'answers.json'), `${JSON.stringify(answers, null, 2)}\n`);
-  await renameGitFiles(directory);
 }
 
 /** Plays the history of all customers, and kills both services while `team` holds seats. */

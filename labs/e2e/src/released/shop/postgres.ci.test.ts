@@ -1,11 +1,10 @@
-import { join } from 'node:path';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { servedSince } from '../releases.ts';
 import { restoreDump, stampInPlace } from '../stores.ts';
 import { ServedSample } from './served-sample.ts';
 import { testShopSample, withLaterNotes } from './shop-cases.ts';
-import { shopSampleOf, staffRoles } from './shop-sample.ts';
+import { staffRoles } from './shop-sample.ts';
 
 const refusal = (code: string) => ({ stdout: '', stderr: expect.stringContaining(code) });
 
@@ -22,19 +21,17 @@ beforeEach(({ skip }) => {
 });
 
 describe.each(servedSince('0.6.0'))('the office with a shop that $version has kept in PostgreSQL', (release) => {
-  const stored = shopSampleOf(release, 'postgres');
-  const restore = () => restoreDump(cluster, join(stored, 'office.sql'));
-
   describe('restored from its dump', () => {
-    testShopSample(async () => ServedSample.start(stored, (await restore()).url));
+    testShopSample(() => ServedSample.start(release, async (dump) => (await restoreDump(cluster, dump)).url));
   });
 
   describe('upgraded in place', () => {
-    async function serveInPlace(): Promise<ServedSample> {
-      const { name, url } = await restore();
-      await cluster.primary.sql(stampInPlace('lic_office'), name);
-      return ServedSample.start(stored, url);
-    }
+    const serveInPlace = (): Promise<ServedSample> =>
+      ServedSample.start(release, async (dump) => {
+        const { name, url } = await restoreDump(cluster, dump);
+        await cluster.primary.sql(stampInPlace('lic_office'), name);
+        return url;
+      });
 
     it('counts as no restore, so a new machine needs no approval', async () => {
       const sample = await serveInPlace();

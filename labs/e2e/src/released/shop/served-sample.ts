@@ -12,8 +12,9 @@ import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
 import { expect, onTestFinished, vi } from 'vitest';
+import type { Release } from '../releases.ts';
 import { activationOf } from '../sales.ts';
-import { copyOf } from '../sample.ts';
+import { unpackSample } from '../sample.ts';
 import type { ShopAnswers, WaitingList } from './shop-sample.ts';
 
 /** What {@link ServedSample.start} has opened. */
@@ -38,15 +39,20 @@ export class ServedSample {
     this.#opened = opened;
   }
 
-  /** Serves the sample until the test ends. `database` is the URL at which its dump has been restored, if it has one. */
-  static async start(sample: string, database?: string): Promise<ServedSample> {
+  /**
+   * Serves a release's sample until the test ends.
+   *
+   * @param restore Selects the office in PostgreSQL. It gets the path of the dump, and resolves to the database's URL.
+   */
+  static async start(release: Release, restore?: (dump: string) => Promise<string>): Promise<ServedSample> {
     // These callbacks run in reverse order.
-    const copy = await copyOf(sample);
+    const copy = await unpackSample(release, restore === undefined ? 'shop/directory' : 'shop/postgres');
     onTestFinished(async () => {
       vi.useRealTimers();
       vi.unstubAllEnvs();
       await copy[Symbol.asyncDispose]();
     });
+    const place = restore === undefined ? copy.at('office') : await restore(copy.at('office.sql'));
     const read = (name: string): Promise<string> => readFile(copy.at(name), 'utf8');
     const answers: ShopAnswers = JSON.parse(await read('answers.json'));
     vi.setSystemTime(answers.atMs + hourMs / 2);
@@ -55,7 +61,6 @@ export class ServedSample {
     onTestFinished(() => databaseClock.mockRestore());
     vi.stubEnv('LIC_OFFICE_SECRET', copy.at('office.secret'));
 
-    const place = database ?? copy.at('office');
     const office = await openOffice({ office: place, secret: copy.at('office.secret') });
     onTestFinished(() => office.store.close());
     const service = await OfficeService.open(office, { signers: [await read('vendor.key')], version: 'today' });

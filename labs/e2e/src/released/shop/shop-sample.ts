@@ -1,12 +1,4 @@
 // What the writer of a sample's `shop/` and its tests have in common.
-import { join } from 'node:path';
-import { nameOf, type Release } from '../releases.ts';
-import { sampleOf } from '../sample.ts';
-import type { StoreKind } from '../stores.ts';
-
-/** The directory with one store's office, its keys and its `answers.json`. */
-export const shopSampleOf = (release: Release, kind: StoreKind): string =>
-  join(sampleOf(nameOf(release)), 'shop', kind);
 
 /** The roles of the sample's staff. The member with a role has the name `ROLE-clerk`. */
 export const staffRoles = ['viewer', 'sales', 'admin'] as const;

@@ -9,7 +9,6 @@ import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Version } from '../releases.ts';
 import { activationOf, vendor } from '../sales.ts';
-import { renameGitFiles } from '../sample.ts';
 import { dumpDatabase, type StoreKind } from '../stores.ts';
 import { plainOrders, type ShopAnswers } from './shop-sample.ts';
 import { type PaidInvoice, StripeExample } from './stripe-example.ts';
@@ -40,12 +39,8 @@ export async function writeShop(version: Version, kind: StoreKind, directory: st
   await mkdir(directory, { recursive: true });
   for (const name of ['vendor.key', 'vendor.pub', 'office.secret']) await cp(scratch.at(name), join(directory, name));
   await writeFile(join(directory, 'answers.json'), `${JSON.stringify(answers, null, 2)}\n`);
-  if (cluster === undefined) {
-    await cp(office, join(directory, 'office'), { recursive: true });
-    await renameGitFiles(directory);
-  } else {
-    await dumpDatabase(cluster, 'office', join(directory, 'office.sql'));
-  }
+  if (cluster === undefined) await cp(office, join(directory, 'office'), { recursive: true });
+  else await dumpDatabase(cluster, 'office', join(directory, 'office.sql'));
 }
 
 /** Creates the office at the path or URL `office`, and plays its history. Its keys stay in `scratch`. */

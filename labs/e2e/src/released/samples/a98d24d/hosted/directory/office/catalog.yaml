@@ -1,1 +1,0 @@
-{"vendor":"sample-vendor","hosting":{"addresses":["tls://127.0.0.1:24640"]},"products":{"studio":{"features":[{"name":"compare","version":"12.0","count":3,"borrow":{"longestSeconds":31622400,"countMax":1}},{"name":"view","version":"1.0","count":1},{"name":"render","version":"1.0","count":100,"metered":"once"}]}}}
