@@ -10,7 +10,7 @@ tests:
       - { series: 'lic_degraded{job="lic", instance="a"}', values: "0+0x39 1" }
       - { series: 'lic_seats_in_use{job="lic", instance="b", feature="compare", version="1"}', values: "5x40" }
       - { series: 'up{job="other"}', values: "0+0x40" }
-      - { series: 'lic_notices{job="lic", instance="a", code="SECRET_SENT", severity="info"}', values: "1x40" }
+      - { series: 'lic_notices{job="lic", instance="a", code="UPGRADE_HELD", severity="info"}', values: "1x40" }
       - { series: 'lic_role{job="lic", instance="a", role="in-control"}', values: "1x40" }
       - { series: 'lic_seats_licensed{job="lic", instance="a", feature="compare", version="1"}', values: "5x40" }
       - { series: 'lic_seats_in_use{job="lic", instance="a", feature="compare", version="1"}', values: "4x40" }

@@ -1,9 +1,14 @@
 import { canonicalize, ed25519Scheme } from '@lic/core';
 import { adminKeyOf, encodeBase64url } from '@lic/core/internal';
-import type { AdminMessage, StatusMessage } from './client-messages.ts';
+import type { AdminMessage, ClientMessage, StatusMessage } from './client-messages.ts';
 
 /** Prefix of the signed text, so that a signature for anything else is not valid for a request. */
 export const adminContext = 'lic-admin-1';
+
+/** A message as a client composes it. `token` is the secret to sign it with, which is no part of the protocol. */
+export type UnsignedMessage =
+  | Exclude<ClientMessage, AdminMessage | StatusMessage>
+  | ((AdminMessage | StatusMessage) & { readonly token?: string | undefined });
 
 /** The values that a request is bound to besides its content: both are in the server's welcome. */
 export interface ProofScope {

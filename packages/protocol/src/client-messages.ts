@@ -187,29 +187,23 @@ export const processesEndedSchema = z.strictObject({
   ids: z.array(processId).max(protocolLimits.processesMax),
 });
 
-/**
- * Proves an administrator's key: see `adminText`. A client sends it only to servers whose welcome has a `challenge`.
- */
+/** Proves an administrator's key: see `adminText`. */
 const proof = z.strictObject({ key: nameSchema, signature: nameSchema });
 
-/** Asks for a status report. Users and hosts are masked unless the sender is an administrator. */
-export const statusSchema = z.strictObject({
-  t: z.literal('status'),
-  id,
-  /** The administrator's secret, for servers whose welcome has no `challenge`. */
-  token: nameSchema.optional(),
-  proof: proof.optional(),
-});
+/** Whoever sends a secret in place of a proof is told more than that the field is unknown. */
+const refusingSecrets: z.core.$ZodObjectParams = {
+  error: (issue) =>
+    issue.code === 'unrecognized_keys' && issue.keys.includes('token')
+      ? 'a secret is never accepted as "token". Sign the request with it instead, as every supported release of lic does. If the connection was not encrypted, replace the secret'
+      : undefined,
+};
 
-/** An administrative request, with `proof`, or with `token` for servers whose welcome has no `challenge`. */
+/** Asks for a status report. Users and hosts are masked unless the sender is an administrator. */
+export const statusSchema = z.strictObject({ t: z.literal('status'), id, proof: proof.optional() }, refusingSecrets);
+
+/** An administrative request. Only those that need no role may lack the `proof`. */
 export const adminSchema = /* @__PURE__ */ ifUsed(() =>
-  z.strictObject({
-    t: z.literal('admin'),
-    id,
-    token: nameSchema.optional(),
-    proof: proof.optional(),
-    request: adminRequestSchema,
-  }),
+  z.strictObject({ t: z.literal('admin'), id, proof: proof.optional(), request: adminRequestSchema }, refusingSecrets),
 );
 
 /** Everything that a client may send. */

@@ -92,22 +92,14 @@ describe('the codec', () => {
 
   test('reads the sender from the beginning of a long admin message, and of no other message', () => {
     const { messageBytesMax, reloadBytesMax } = protocolLimits;
-    const reload = (token: string, license: string) =>
-      encodeClientMessage({ request: { verb: 'reload', license }, token, id: 7, t: 'admin' });
-    const long = reload('secret', 'x'.repeat(messageBytesMax));
-    expect(senderOfLong(long)).toEqual({ id: 7, token: 'secret' });
-    const proof = { key: 'ed25519:x', signature: 'y' };
-    const signed = encodeClientMessage({
-      request: { verb: 'reload', license: 'x'.repeat(messageBytesMax) },
-      proof,
-      id: 8,
-      t: 'admin',
-    });
-    expect(senderOfLong(signed)).toEqual({ id: 8, key: 'ed25519:x' });
+    const reload = (key: string, license: string) =>
+      encodeClientMessage({ request: { verb: 'reload', license }, proof: { key, signature: 'y' }, id: 7, t: 'admin' });
+    const long = reload('ed25519:x', 'x'.repeat(messageBytesMax));
+    expect(senderOfLong(long)).toEqual({ id: 7, key: 'ed25519:x' });
     expect(failureOf(() => decodeClientMessage(long)).details).toMatchObject({ limit: messageBytesMax });
-    expect(decodeClientMessage(long, reloadBytesMax)).toMatchObject({ token: 'secret', request: { verb: 'reload' } });
+    expect(decodeClientMessage(long, reloadBytesMax)).toMatchObject({ request: { verb: 'reload' } });
     for (const other of [
-      reload('secret', 'x'),
+      reload('ed25519:x', 'x'),
       reload('with "quotes"', 'x'.repeat(messageBytesMax)),
       ` ${long}`,
       long.replace('admin', 'status'),

@@ -104,10 +104,13 @@ function endOfString(text: string, from: number): number {
 /** Bounds the reason in an error, which may list all verbs. */
 const reasonCharsMax = 500;
 
-const adminOpening = /^\{"t":"admin","id":(\d{1,15}),(?:"token":"([^"\\]{1,128})"|"proof":\{"key":"([^"\\]{1,128})")/;
+const adminOpening = /^\{"t":"admin","id":(\d{1,15}),"proof":\{"key":"([^"\\]{1,128})"/;
 
-/** The sender of a long message: the secret itself, or the public key that verifies the message. */
-export type LongSender = { readonly id: number } & ({ readonly token: string } | { readonly key: string });
+/** The id of a long message, and the public key that verifies it. */
+export interface LongSender {
+  readonly id: number;
+  readonly key: string;
+}
 
 /**
  * The id and sender at the beginning of a message longer than `messageBytesMax`, read without parsing the rest.
@@ -116,8 +119,8 @@ export type LongSender = { readonly id: number } & ({ readonly token: string } |
 export function senderOfLong(text: string): LongSender | undefined {
   const found = isLongerThan(text, protocolLimits.messageBytesMax) ? adminOpening.exec(text) : null;
   if (found === null) return undefined;
-  const [, id, token, key = ''] = found;
-  return { id: Number(id), ...(token === undefined ? { key } : { token }) };
+  const [, id, key = ''] = found;
+  return { id: Number(id), key };
 }
 
 /** Decodes a text frame of a server. Unknown keys are ignored. Throws like {@link decodeClientMessage}. */
@@ -129,8 +132,8 @@ export function decodeServerMessage(text: string): ServerMessage {
 export function encodeClientMessage(message: ClientMessage): string {
   if (message.t !== 'admin') return JSON.stringify(message);
   // `senderOfLong` needs id and sender at the beginning.
-  const { t, id, token, proof, request } = message;
-  return JSON.stringify({ t, id, token, proof, request });
+  const { t, id, proof, request } = message;
+  return JSON.stringify({ t, id, proof, request });
 }
 
 /** The text frame of a server message. */

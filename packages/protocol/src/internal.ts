@@ -1,6 +1,6 @@
 /** What only this repository's packages use. It may change in any release. */
 
-export { adminText, type ProofScope, withProof } from './admin-proof.ts';
+export { adminText, type ProofScope, type UnsignedMessage, withProof } from './admin-proof.ts';
 export { adminRequestSchema, controlRequestSchema, roleFor } from './admin-verbs.ts';
 export {
   adminSchema,

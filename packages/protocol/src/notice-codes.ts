@@ -435,12 +435,6 @@ export const noticeCodes = {
     advice:
       'To make the upgrade final, remove `holdUpgrade` from each server that has it, and run `lic serve --reread -c CONFIG` there.',
   },
-  SECRET_SENT: {
-    severity: 'info',
-    meaning:
-      "An older version of `lic` sent an administrator's secret over the network instead of signing the request with it.",
-    advice: 'Update `lic` on the machine that sent the secret, so that it signs its requests.',
-  },
   ALERTS_FAILING: {
     severity: 'warning',
     isPublic: true,

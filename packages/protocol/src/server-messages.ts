@@ -27,11 +27,8 @@ export const welcomeSchema = z.object({
   nonce: nonceSchema,
   /** The public identity key, name and rank of the answering server. */
   server: z.object({ key: z.string(), name: z.string(), rank: z.int() }),
-  /**
-   * A random value for each connection, which administrators sign together with their requests. Servers of 0.0.0 send
-   * none, and expect the administrator's secret instead.
-   */
-  challenge: nonceSchema.optional(),
+  /** A random value for each connection, which administrators sign together with their requests. */
+  challenge: nonceSchema,
   /**
    * The revision of the administration requests and of the status report. If it is absent, only the server's status
    * shows whether a command supports that server.

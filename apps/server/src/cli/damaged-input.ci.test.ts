@@ -166,7 +166,7 @@ describe('generated input is refused in words:', () => {
 
   it('the fields of each administrative verb', async () => {
     const requests = eachField(adminRequestSchema);
-    await expectWords(requests, (text) => decodeClientMessage(`{"t":"admin","id":1,"token":"a","request":${text}}`));
+    await expectWords(requests, (text) => decodeClientMessage(`{"t":"admin","id":1,"request":${text}}`));
     await expectWords([{ name: 'a' }], (text) => decodeAdminRequest('adminAdd', text, 10_000));
     // A server names only the first problem, which is often a field that the sample lacks.
     await expectWords(requests, (text) => {

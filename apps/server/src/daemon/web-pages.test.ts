@@ -1,4 +1,6 @@
 import { once } from 'node:events';
+import type { WelcomeMessage } from '@lic/protocol';
+import { withProof } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
@@ -50,8 +52,10 @@ it('web pages connect and administer as configured, and programs are not treated
   const token = live.adminToken;
   const administer = async (origin?: string) => {
     const page = await open(address, origin);
-    const status = await page.ask({ t: 'status', id: 1, token });
-    const verb = await page.ask({ t: 'admin', id: 2, token, request: { verb: 'time' } });
+    const { server: welcoming, challenge } = page.first as WelcomeMessage;
+    const scope = { server: welcoming.key, challenge };
+    const status = await page.ask(await withProof({ t: 'status', id: 1 }, token, scope));
+    const verb = await page.ask(await withProof({ t: 'admin', id: 2, request: { verb: 'time' } }, token, scope));
     const plain = await page.ask({ t: 'status', id: 3 });
     page.close();
     await page.closed;

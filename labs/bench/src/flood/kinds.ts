@@ -92,7 +92,8 @@ export const floodKinds: readonly FloodKind[] = [
   {
     name: 'guessed tokens',
     connections: 64,
-    message: (id) => framed({ t: 'admin', id, token: `guess-${id}`, request: { verb: 'drain' } }),
+    message: (id) =>
+      framed({ t: 'admin', id, proof: { key: `ed25519:guess-${id}`, signature: 'x' }, request: { verb: 'drain' } }),
   },
   {
     name: 'heartbeats',

@@ -131,12 +131,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     checkCertificate({ welcome, remote: connection.remote, dialled: address });
     limit.signal.throwIfAborted();
     handshake.stage = 'verified';
-    const send = sendSigned({
-      connection,
-      welcome,
-      isLicensed: trust.isByLicense,
-      isHosted: parts.access !== undefined,
-    });
+    const send = sendSigned(connection, welcome);
     const receive: OpenedConnection['receive'] = (receiver) =>
       inbox.receive((message) => {
         if (message.t !== 'checkProcesses') receiver(message);

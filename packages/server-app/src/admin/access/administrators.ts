@@ -1,7 +1,7 @@
 import type { Administrator } from '@lic/core';
-import { adminKeyOf, decodeBase64url } from '@lic/core/internal';
+import { decodeBase64url } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { type AdminMessage, type Notice, notice } from '@lic/protocol';
+import type { AdminMessage, Notice } from '@lic/protocol';
 import { adminText, type LongSender, maySend, roleFor, type StatusMessage } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
@@ -13,11 +13,6 @@ import { RolesInForce } from './roles-in-force.ts';
 import { ServerTokens } from './server-tokens.ts';
 
 type Claim = AdminMessage | StatusMessage;
-
-/** How long senders of the plain token are reported, ms. */
-const reportedMs = 24 * 60 * 60_000;
-/** The number of their addresses that are remembered. */
-const sendersMax = 100;
 
 type AdministratorsParts = Pick<
   ServerContext,
@@ -36,8 +31,8 @@ type AdministratorsParts = Pick<
 >;
 
 /**
- * Authenticates administrative requests. A signature is valid once, on one connection to one server. `lic` 0.0.0 sends
- * the token itself (docs/reference/administration-requests.md, Administrators).
+ * Authenticates administrative requests. A signature is valid once, on one connection to one server
+ * (docs/reference/administration-requests.md, Administrators).
  */
 export class Administrators {
   readonly #context: AdministratorsParts;
@@ -45,8 +40,6 @@ export class Administrators {
   readonly #tokens: ServerTokens;
   readonly #roles: RolesInForce;
   readonly #bearerKeys: BearerKeys;
-  /** The senders of the plain token, with address and monotonic time. */
-  readonly #senders = new Map<string, number>();
   /** The newest id that was signed on each connection. */
   readonly #newestId = new WeakMap<ClientLink, number>();
 
@@ -60,7 +53,6 @@ export class Administrators {
 
   /** Whether a long message may be read. The message is then authenticated like any other. */
   mayBeLong(sender: LongSender): boolean {
-    if ('token' in sender) return isSameText(sender.token, this.#context.options.adminToken);
     return this.#tokens.mayBeOwn(sender.key) || this.#roles.find(sender.key) !== undefined;
   }
 
@@ -71,8 +63,9 @@ export class Administrators {
    * @returns The sender's id in the ledger: the public key, or this server's identity key for its own token.
    */
   async check(link: ClientLink, message: Claim): Promise<string> {
-    const { token, proof } = message;
-    const key = proof?.key ?? (await adminKeyOf(token ?? '')).publicKey;
+    const { proof } = message;
+    if (proof === undefined) throw new LicError('UNAUTHORIZED', missingProof);
+    const { key } = proof;
     let sender = await this.#senderWith(key);
     const { beforeUnknownKey } = this.#context.adminHooks;
     if (sender === undefined && beforeUnknownKey !== undefined) {
@@ -80,12 +73,11 @@ export class Administrators {
       sender = await this.#senderWith(key);
     }
     const what = message.t === 'admin' ? message.request.verb : 'status';
-    if (sender === undefined) throw await this.#refusal(key, { address: link.address, what, unknownKey: proof?.key });
-    if (proof !== undefined && !(await this.#isProved(link, message, proof))) {
+    if (sender === undefined) throw await this.#refusal(key, { address: link.address, what, unknownKey: key });
+    if (!(await this.#isProved(link, message, proof))) {
       await this.#attempts.fail({ address: link.address, what });
       throw new LicError('UNAUTHORIZED', wrongProof);
     }
-    if (proof === undefined) this.#noteSender(link.address, sender.name);
     if (message.t === 'admin') this.checkRole(sender.key, message.request.verb);
     return sender.key;
   }
@@ -121,20 +113,9 @@ export class Administrators {
     );
   }
 
-  /** Notices about wrong secrets, and about secrets that were sent in plain. */
+  /** Notices about wrong secrets. */
   notices(): readonly Notice[] {
-    const nowMs = this.#context.runtime.monotonic();
-    const senders = [...this.#senders].flatMap(([sender, atMs]) => (nowMs - atMs < reportedMs ? [sender] : []));
-    const secretsSent =
-      senders.length === 0
-        ? []
-        : [
-            notice(
-              'SECRET_SENT',
-              `Requests from ${senders.join(', ')} contained an administrator's secret instead of a signature.`,
-            ),
-          ];
-    return [...this.#attempts.notices(), ...secretsSent];
+    return this.#attempts.notices();
   }
 
   async #isProved(link: ClientLink, message: Claim, { key, signature }: NonNullable<Claim['proof']>): Promise<boolean> {
@@ -171,14 +152,9 @@ export class Administrators {
       `This token is from the admin.token file on ${this.#context.roster.nameOf(peer)}, and is valid only on that server. Connect to that server, or use an administrator's secret.`,
     );
   }
-
-  #noteSender(address: string, name: string): void {
-    const sender = `${name} from ${address}`;
-    this.#senders.delete(sender);
-    this.#senders.set(sender, this.#context.runtime.monotonic());
-    if (this.#senders.size > sendersMax) this.#senders.delete(this.#senders.keys().next().value as string);
-  }
 }
+
+const missingProof = "This request must be signed with an administrator's secret, or with this server's admin.token.";
 
 const roleInDoubt =
   "This server can't verify that your secret is still valid, because part of its log is unreadable. Try another server, or use the admin.token file in this server's data directory.";

@@ -5,7 +5,7 @@ import { encodeClientMessage, protocolLimits } from '@lic/protocol/internal';
 import { createVirtualWorld, generatedInput, type VirtualWorld } from '@lic/testkit';
 import fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { adminToken, hello, makeHub, type TestConnection, type TestHub } from './hub.test.fixture.ts';
+import { adminKey, hello, makeHub, type TestConnection, type TestHub } from './hub.test.fixture.ts';
 import { notifiedAtOnceMax } from './notifications.ts';
 
 let world: VirtualWorld;
@@ -116,7 +116,7 @@ describe('a greeted connection', () => {
 
   it('gets an error for an oversize or binary message', async () => {
     const connection = await greeted();
-    connection.receive(JSON.stringify({ t: 'status', id: 1, token: 'x'.repeat(protocolLimits.messageBytesMax) }));
+    connection.receive(JSON.stringify({ t: 'status', id: 1, padding: 'x'.repeat(protocolLimits.messageBytesMax) }));
     connection.receive(new Uint8Array([1, 2, 3]));
     expect(connection.sent).toMatchObject([
       { code: 'BAD_MESSAGE', details: { limit: protocolLimits.messageBytesMax } },
@@ -127,19 +127,24 @@ describe('a greeted connection', () => {
   it('may send long licenses as an administrator, and only then', async () => {
     const connection = await greeted();
     const license = 'x'.repeat(protocolLimits.messageBytesMax);
-    const reload = (token: string, text: string) =>
-      encodeClientMessage({ t: 'admin', id: 5, token, request: { verb: 'reload', license: text } });
-    connection.receive(reload(adminToken, license));
+    const reload = (key: string, text: string) =>
+      encodeClientMessage({
+        t: 'admin',
+        id: 5,
+        proof: { key, signature: 'x' },
+        request: { verb: 'reload', license: text },
+      });
+    connection.receive(reload(adminKey, license));
     expect(test.messages).toMatchObject([{ message: { t: 'admin', request: { license } } }]);
     connection.receive(reload('guessed', license));
-    connection.receive(reload(adminToken, 'x'.repeat(protocolLimits.reloadBytesMax)));
+    connection.receive(reload(adminKey, 'x'.repeat(protocolLimits.reloadBytesMax)));
     expect(test.messages).toHaveLength(1);
     expect(connection.sent).toMatchObject([
       { code: 'UNAUTHORIZED', id: 5 },
       { code: 'BAD_MESSAGE', details: { limit: protocolLimits.reloadBytesMax } },
     ]);
     const ungreeted = test.connect();
-    ungreeted.receive(reload(adminToken, license));
+    ungreeted.receive(reload(adminKey, license));
     expect(ungreeted.sent).toMatchObject([{ code: 'BAD_MESSAGE', details: { limit: protocolLimits.messageBytesMax } }]);
     expect(ungreeted.closed).toBeDefined();
   });

@@ -352,5 +352,5 @@ function isOfType(frame: Frame, type: ClientMessage['t']): boolean {
 
 /** Whether a message is for administrators alone. */
 export function isAdministrative(message: ClientMessage): boolean {
-  return message.t === 'admin' || (message.t === 'status' && (message.token ?? message.proof) !== undefined);
+  return message.t === 'admin' || (message.t === 'status' && message.proof !== undefined);
 }

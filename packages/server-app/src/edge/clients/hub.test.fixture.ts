@@ -70,8 +70,8 @@ export interface TestHub {
   connect(): TestConnection;
 }
 
-/** The token of the server behind the hub. */
-export const adminToken = 'secret';
+/** The public key of the only administrator behind the hub. */
+export const adminKey = 'ed25519:admin';
 
 /** The hello of a client. */
 export const hello = JSON.stringify({
@@ -83,6 +83,7 @@ export const hello = JSON.stringify({
 
 const welcome: WelcomeMessage = {
   t: 'welcome',
+  challenge: 'c'.repeat(43),
   protocol: 1,
   nonce: 'A'.repeat(43),
   server: { key: 'k', name: 'primary', rank: 1 },
@@ -120,7 +121,7 @@ export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) 
       handlers: {
         welcome: () => test.welcome(),
         greeted: () => {},
-        mayBeLong: (sender) => 'token' in sender && sender.token === adminToken,
+        mayBeLong: (sender) => sender.key === adminKey,
         message: (link, message) => {
           test.messages.push({ link, message });
           test.onMessage?.(link);

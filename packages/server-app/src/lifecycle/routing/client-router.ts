@@ -157,8 +157,8 @@ export class ClientRouter {
   }
 
   async #sendStatus(link: ClientLink, message: StatusMessage): Promise<void> {
-    const { id, token, proof } = message;
-    const isFull = (token ?? proof) !== undefined;
+    const { id, proof } = message;
+    const isFull = proof !== undefined;
     if (isFull && (await this.#senderOf(link, message)) === undefined) return;
     try {
       await this.#reports.send(link, id, isFull);
@@ -169,7 +169,7 @@ export class ClientRouter {
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {
-    const isAnonymous = (message.token ?? message.proof) === undefined && maySend(null, message.request.verb);
+    const isAnonymous = message.proof === undefined && maySend(null, message.request.verb);
     const by = isAnonymous ? undefined : await this.#senderOf(link, message);
     if (isAnonymous || by !== undefined) await this.carryOut(link, message, by);
   }

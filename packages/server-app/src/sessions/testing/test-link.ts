@@ -1,6 +1,6 @@
 import type { CloseReason, Connection } from '@lic/interfaces';
-import type { ClientMessage } from '@lic/protocol';
-import { decodeServerMessage, encodeClientMessage, type ServerMessage } from '@lic/protocol/internal';
+import type { AdminMessage, ClientMessage } from '@lic/protocol';
+import { decodeServerMessage, encodeClientMessage, type ServerMessage, withProof } from '@lic/protocol/internal';
 
 type Received<Type extends ServerMessage['t']> = Extract<ServerMessage, { t: Type }>;
 
@@ -42,6 +42,13 @@ export class TestLink {
     this.#connection.send(encodeClientMessage(message));
     const answer = () => this.received.find((received) => answers(received, message));
     return { message, answer, wait: () => this.#until(answer) };
+  }
+
+  /** The message with the proof that its sender knows `secret`. */
+  signed(message: AdminMessage, secret: string): Promise<AdminMessage> {
+    const [welcome] = this.pushed('welcome');
+    if (welcome === undefined) throw new Error('Only a server that has greeted can be asked.');
+    return withProof(message, secret, { server: welcome.server.key, challenge: welcome.challenge });
   }
 
   /** The messages of this type that the server has sent unasked. */

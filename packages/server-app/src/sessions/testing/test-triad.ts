@@ -152,7 +152,7 @@ export class TestTriad {
   /** Sends an admin request to a server, by default the leader, and returns the result. Throws if it is refused. */
   async admin(request: AdminRequest, to = this.leader.name): Promise<Record<string, unknown>> {
     const link = await this.connect({ host: 'admin', to });
-    const answer = await link.send({ t: 'admin', id: link.nextId(), token: adminToken, request }).wait();
+    const answer = await link.send(await link.signed({ t: 'admin', id: link.nextId(), request }, adminToken)).wait();
     if (answer.t !== 'adminAnswer') throw new Error(`The request was answered with ${JSON.stringify(answer)}.`);
     return answer.result;
   }

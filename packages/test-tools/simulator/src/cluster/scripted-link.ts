@@ -142,7 +142,7 @@ export class ScriptedLink {
 
   async status(token?: string): Promise<StatusReport> {
     const message = { t: 'status' as const, id: this.nextId() };
-    const answer = await this.ask(token === undefined ? message : await this.#signed(message, token));
+    const answer = await this.ask(token === undefined ? message : await this.signed(message, token));
     if (answer.t !== 'statusAnswer') throw new Error(`status was answered by ${JSON.stringify(answer)}`);
     return answer.report;
   }
@@ -154,13 +154,14 @@ export class ScriptedLink {
   /** Sends an admin request without letting time pass, and returns its id. */
   async sendAdmin(token: string, request: AdminRequest): Promise<number> {
     const id = this.nextId();
-    this.send(await this.#signed({ t: 'admin', id, request }, token));
+    this.send(await this.signed({ t: 'admin', id, request }, token));
     return id;
   }
 
-  #signed<Message extends Parameters<typeof withProof>[0]>(message: Message, secret: string): Promise<Message> {
+  /** The message with the proof that its sender knows `secret`. */
+  signed<Message extends Parameters<typeof withProof>[0]>(message: Message, secret: string): Promise<Message> {
     const welcome = this.received.find((one) => one.t === 'welcome');
-    if (welcome?.challenge === undefined) throw new Error('Only a server that has greeted can be asked');
+    if (welcome === undefined) throw new Error('Only a server that has greeted can be asked');
     return withProof(message, secret, { server: welcome.server.key, challenge: welcome.challenge });
   }
 }

@@ -2,7 +2,7 @@ import type { AdminRole } from '@lic/core';
 import { adminKeyOf } from '@lic/core/internal';
 import type { AdminMessage } from '@lic/protocol';
 import { type ProofScope, withProof } from '@lic/protocol/internal';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { ScriptedLink } from '../cluster/scripted-link.ts';
@@ -70,7 +70,6 @@ it("another server's token does not count as a failed attempt, however often lic
       message: expect.stringContaining(`admin.token file on ${second.name}`) as string,
     };
     expect(await link.admin(second.adminToken, { verb: 'time' })).toMatchObject(refusal);
-    expect(await link.ask({ ...drain(link.nextId()), token: second.adminToken })).toMatchObject(refusal);
   }
   expect(refusals(first)).toEqual([]);
   expect((await link.status(first.adminToken)).notices).toEqual([]);
@@ -79,19 +78,26 @@ it("another server's token does not count as a failed attempt, however often lic
   expect((await link.status(first.adminToken)).notices).toEqual([expect.stringContaining('12 requests from')]);
 });
 
-it('a sender of the plain token, such as lic 0.0.0, is served and reported', async () => {
+it('a request with the secret itself is refused, even if it needs no role, and the secret is not repeated', async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const link = await cluster.link(leader);
-  const message = { ...drain(link.nextId()), token: leader.adminToken };
-  expect(await link.ask(message)).toMatchObject({ t: 'adminAnswer' });
-  const { notices } = await link.status(leader.adminToken);
-  expect(notices).toEqual([
-    expect.stringMatching(/Requests from admin\.token from .* contained an administrator's secret/),
-  ]);
-  const forEverybody = await link.status();
-  expect(forEverybody.noticeDetails).toMatchObject([{ code: 'SECRET_SENT' }]);
-  expect(JSON.stringify(forEverybody)).not.toContain('admin.token from');
+  const logged = (['debug', 'info', 'warn', 'error'] as const).map((level) => vi.spyOn(leader.logger, level));
+  const token = leader.adminToken;
+  const requests = [drain(1), { t: 'admin', id: 2, request: { verb: 'grants' } }, { t: 'status', id: 3 }];
+  for (const request of requests) {
+    link.sendText(JSON.stringify({ ...request, token }));
+    expect(await link.answer(request.id)).toMatchObject({
+      t: 'error',
+      code: 'BAD_MESSAGE',
+      message: expect.stringMatching(/never accepted as "token"\. Sign the request/),
+    });
+  }
+  expect(JSON.stringify([link.received, logged.map(({ mock }) => mock.calls)])).not.toContain(token);
+  expect(await link.ask(drain(4))).toMatchObject({
+    ...unauthorized,
+    message: expect.stringContaining('must be signed'),
+  });
 });
 
 /** Adds an administrator whose secret is the name. */

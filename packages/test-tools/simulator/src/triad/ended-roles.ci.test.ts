@@ -26,7 +26,7 @@ it('a role whose removal was never committed counts again once the entry is repl
   const others = cluster.servers.filter((server) => server !== leader);
   const { consensus: before } = leader.server.inspect();
   const link = await cluster.link(leader);
-  link.send({ t: 'admin', id: link.nextId(), token: 'ann', request: { verb: 'adminRemove', name: 'ben' } });
+  await link.sendAdmin('ann', { verb: 'adminRemove', name: 'ben' });
   // The first entry records the action, the second one removes.
   await cluster.until('the removal', () => leader.server.inspect().consensus?.lastIndex === before!.lastIndex + 2);
   for (const server of others) server.kill();

@@ -45,18 +45,14 @@ export async function restartAlone(cluster: Cluster, server: ClusterServer): Pro
   await cluster.run(3_000);
 }
 
-/** The role of a secret at a server. Signed requests, sent secrets and the status have to agree on it. */
+/** The role of a secret at a server. Admin requests and the status have to agree on it. */
 export async function roleAt(cluster: Cluster, server: ClusterServer, secret: string): Promise<unknown> {
   const link = await cluster.link(server);
-  const answers = [
-    await link.admin(secret, { verb: 'me' }),
-    await link.ask({ t: 'admin', id: link.nextId(), token: secret, request: { verb: 'me' } }),
-  ];
-  const [signed, sent] = answers.map((answer) => (answer.t === 'adminAnswer' ? answer.result['role'] : null));
-  expect(sent).toBe(signed);
-  const status = await link.ask({ t: 'status', id: link.nextId(), token: secret });
-  expect(status).toMatchObject(signed === null ? unauthorized : { t: 'statusAnswer' });
-  return signed;
+  const answer = await link.admin(secret, { verb: 'me' });
+  const role = answer.t === 'adminAnswer' ? answer.result['role'] : null;
+  const status = await link.ask(await link.signed({ t: 'status', id: link.nextId() }, secret));
+  expect(status).toMatchObject(role === null ? unauthorized : { t: 'statusAnswer' });
+  return role;
 }
 
 export async function rolesAt(cluster: Cluster, server: ClusterServer, secrets: readonly string[]) {

@@ -32,8 +32,7 @@ describe.each(['own', 'shared'] as const)('with the %s log', (log) => {
         link: await cluster.link(server),
         license: await sign(server.name),
       });
-    for (const { link, token, license } of administrators)
-      link.send({ t: 'admin', id: 1, token, request: { verb: 'licenseAdd', license } });
+    for (const { link, token, license } of administrators) await link.sendAdmin(token, { verb: 'licenseAdd', license });
     const answers = [];
     for (const { link } of administrators) answers.push(await link.answer(1));
     expect(answers).toMatchObject(answers.map(() => ({ result: { changed: true } })));
@@ -48,10 +47,9 @@ it('a leader that has lost control and regained it does not propose the set that
   const [first, second] = [cluster.server(1), cluster.server(2)];
   const slow = await sign('slow');
   const link = await cluster.link(first);
-  const id = link.nextId();
   // The third server's answer to the license check is delayed.
   cluster.network.partition([first.name], [cluster.server(3).name]);
-  link.send({ t: 'admin', id, token: first.adminToken, request: { verb: 'licenseAdd', license: slow } });
+  const id = await link.sendAdmin(first.adminToken, { verb: 'licenseAdd', license: slow });
   await cluster.run(50);
   await ask({ verb: 'transfer', to: '2' }, first);
   await ask({ verb: 'licenseAdd', license: await sign('quick') }, second);

@@ -197,7 +197,7 @@ describe('a relayed session', () => {
     const primary = cluster.server(1);
     const operator = await cluster.link(primary);
     const request = { verb: 'transfer', to: 'secondary-2' } as const;
-    operator.send({ t: 'admin', id: operator.nextId(), token: primary.adminToken, request });
+    await operator.sendAdmin(primary.adminToken, request);
     await cluster.during(client.checkout('compare'));
     await cluster.until('the resume', () => told.includes('resumed'), 2_000);
     expect(told).toEqual(['moving', 'reconnecting', 'resumed']);
@@ -243,7 +243,7 @@ describe('a relayed session', () => {
       cluster.network.setLatency({ minMs: 400, maxMs: 400 }, { from, to: relaying.name });
     const operator = await cluster.link(primary);
     const request = { verb: 'transfer', to: other.name } as const;
-    operator.send({ t: 'admin', id: operator.nextId(), token: primary.adminToken, request });
+    await operator.sendAdmin(primary.adminToken, request);
     await cluster.until('the change', () => other.state === 'in-control' && primary.state === 'standby');
     await cluster.run(20);
     link.send(new ScriptedSession(link).checkoutMessage());

@@ -130,8 +130,7 @@ it('of two policies that were edited from the same revision and arrive together,
   const requests = ['ann', 'bob'].map(
     (user) => ({ verb: 'policyApply', text: `policy: 1\ngroups:\n  design: [${user}]\n`, ifRevision: 'none' }) as const,
   );
-  for (const [at, request] of requests.entries())
-    link.send({ t: 'admin', id: at + 1, token: leader.adminToken, request });
+  for (const request of requests) await link.sendAdmin(leader.adminToken, request);
   const answers = [await link.answer(1), await link.answer(2)];
   const winner = answers.findIndex(({ t }) => t === 'adminAnswer');
   expect(answers[1 - winner]).toMatchObject({ code: 'ADMIN_FAILED', details: { reason: 'POLICY_CHANGED' } });

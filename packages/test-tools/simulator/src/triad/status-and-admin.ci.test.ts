@@ -41,7 +41,7 @@ describe('a status', () => {
     for (const rank of [1, 3]) {
       const link = await cluster.link(cluster.server(rank));
       expect((await link.status()).grants).toMatchObject([{ user: '***', host: '***', feature: 'compare' }]);
-      const wrong = await link.ask({ t: 'status', id: link.nextId(), token: cluster.server(2).adminToken });
+      const wrong = await link.ask(await link.signed({ t: 'status', id: link.nextId() }, cluster.server(2).adminToken));
       expect(wrong).toMatchObject({ t: 'error', code: 'UNAUTHORIZED', retryable: false });
     }
   });
@@ -198,8 +198,8 @@ describe('an admin request', () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     const link = await cluster.link(third);
-    for (const token of ['', 'wrong', cluster.server(1).adminToken, `${third.adminToken} `]) {
-      const answer = await link.ask({ t: 'admin', id: link.nextId(), token: token || '-', request: { verb: 'time' } });
+    for (const token of ['wrong', cluster.server(1).adminToken, `${third.adminToken} `]) {
+      const answer = await link.admin(token, { verb: 'time' });
       expect(answer).toMatchObject({ t: 'error', code: 'UNAUTHORIZED' });
     }
     expect(await link.admin(third.adminToken, { verb: 'drain', server: 'secondary-2' })).toMatchObject({

@@ -11,7 +11,7 @@ it('wrong secrets from an address neither lock out nor delay the valid ones from
   const guessers = [];
   for (let at = 0; at < 30; at++) guessers.push(await connect());
   for (const [at, link] of guessers.entries()) {
-    link.send({ t: 'admin', id: link.nextId(), token: `guess ${at}`, request: { verb: 'time' } });
+    await link.sendAdmin(`guess ${at}`, { verb: 'time' });
     await cluster.run(10);
   }
   const codes = guessers.map(({ received }) => received.find((message) => message.t === 'error')?.code ?? 'waiting');
@@ -21,8 +21,6 @@ it('wrong secrets from an address neither lock out nor delay the valid ones from
   for (const token of [leader.adminToken, 'ann']) {
     const link = await connect();
     expect(await link.admin(token, { verb: 'time' })).toMatchObject({ t: 'adminAnswer' });
-    const sent = await link.ask({ t: 'admin', id: link.nextId(), token, request: { verb: 'time' } });
-    expect(sent).toMatchObject({ t: 'adminAnswer' });
   }
   expect(cluster.world.nowMs - fromMs).toBeLessThan(200);
 });

@@ -120,8 +120,8 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
 }
 
 /** A server of one's own answers some queries for everybody. */
-function refusalOfAnonymous({ request, token, proof }: AdminMessage): Refusal {
-  if ((token ?? proof) !== undefined) return undefined;
+function refusalOfAnonymous({ request, proof }: AdminMessage): Refusal {
+  if (proof !== undefined) return undefined;
   return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" requires an administrator's secret.` };
 }
 

@@ -1,8 +1,8 @@
 import { ed25519Scheme, type LicenseFeature, signLicense } from '@lic/core';
 import { adminKeyOf } from '@lic/core/internal';
 import { type CloseKind, type Connection, type Frame, type Runtime, silentLogger } from '@lic/interfaces';
-import type { AdminRequest } from '@lic/protocol';
-import { decodeServerMessage, type ServerMessage } from '@lic/protocol/internal';
+import type { AdminRequest, WelcomeMessage } from '@lic/protocol';
+import { decodeServerMessage, type ServerMessage, type UnsignedMessage, withProof } from '@lic/protocol/internal';
 import { createVirtualWorld, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { onTestFinished } from 'vitest';
@@ -143,6 +143,7 @@ export class TestClient {
   #id = 0;
   #seq = 0;
   #epoch = 0;
+  #welcome: WelcomeMessage | undefined;
 
   constructor(runtime: Runtime, user: string, number: number) {
     this.#user = user;
@@ -172,9 +173,17 @@ export class TestClient {
     });
   }
 
+  /** A `status` or `admin` message is signed with its `token`, as a client does it. */
   send(message: object): Promise<ServerMessage> {
     const id = ++this.#id;
-    return this.#exchange(`request ${id}`, { ...message, id });
+    const numbered = { ...message, id } as Extract<UnsignedMessage, { t: 'admin' | 'status' }>;
+    const { token, ...unsigned } = numbered;
+    if (token === undefined || !['admin', 'status'].includes(numbered.t))
+      return this.#exchange(`request ${id}`, numbered);
+    const welcome = this.#welcome;
+    if (welcome === undefined) throw new Error('Only a server that has greeted can be asked.');
+    const signing = withProof(unsigned, token, { server: welcome.server.key, challenge: welcome.challenge });
+    return signing.then((signed) => this.#exchange(`request ${id}`, signed));
   }
 
   /** Sends the session's next request. */
@@ -219,6 +228,7 @@ export class TestClient {
   #received(frame: string): boolean {
     this.frames.push(frame);
     const message = decodeServerMessage(frame);
+    if (message.t === 'welcome') this.#welcome = message;
     if (message.t === 'checkProcesses') {
       this.#receiver(JSON.stringify({ t: 'processesEnded', number: message.number, ids: this.ended }));
       return true;
