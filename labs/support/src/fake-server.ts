@@ -208,6 +208,7 @@ export class FakeServer {
     const { welcome, forges } = this.options;
     const wanted = {
       t: 'welcome',
+      challenge: 'c'.repeat(43),
       protocol: Math.min(3, hello.protocol.max),
       nonce: hello.nonce,
       server: { key: this.key, name: 'primary', rank: 1 },
@@ -238,6 +239,6 @@ function headOf(message: ClientMessage): { readonly id?: number; readonly seq?: 
 function emptyReport(timeMs: number): StatusReport {
   const state = { quorum: true, stale: false, degraded: false, open: true, inControl: 1, term: 1, sessions: 0 };
   const hashes = { licenseHash: null, stateHash: null, hashIndex: null };
-  const lists = { servers: [], pools: [], grants: [], grantsCut: false, notices: [] };
+  const lists = { servers: [], pools: [], grants: [], grantsCut: false, notices: [], noticeDetails: [] };
   return { ...state, ...hashes, ...lists, licenseTime: new Date(timeMs).toISOString() };
 }

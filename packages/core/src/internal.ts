@@ -70,7 +70,6 @@ export {
   administratorsVersion,
   bookingsVersion,
   directoryVersion,
-  firstBackupVersion,
   frozenWaitVersion,
   incidentsVersion,
   leaseExtensionVersion,

@@ -347,7 +347,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           .int()
           .min(1)
           .optional()
-          .describe('the newest ledger version that the reader supports; default 8'),
+          .describe('the newest ledger version that the reader supports; the request fails if a newer one is active'),
       },
       result: () =>
         z.object({

@@ -468,7 +468,7 @@ export const noticeCodes = {
   DIRECTORY_UNREAD: {
     severity: 'critical',
     meaning:
-      "A directory group's members are unknown, for example after restoring a backup made by an older `lic`. Until the group is read, rules that exclude it apply to all users.",
+      "A directory group's members are unknown, for example after restoring a backup that lacks them. Until the group is read, rules that exclude it apply to all users.",
     advice: 'Make sure that the leader can read the directory service, or remove the group from the policy.',
   },
   KEYS_EXPIRING: {
@@ -493,7 +493,7 @@ export const noticeCodes = {
   },
   OTHER: {
     severity: 'warning',
-    meaning: 'This notice comes from an older server version that does not report notice codes.',
+    meaning: 'A server reports a problem that has no code of its own.',
     advice: "See the server's log for details.",
   },
 } as const satisfies Record<string, NoticeCodeEntry>;

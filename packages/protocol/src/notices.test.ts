@@ -71,8 +71,6 @@ describe('a triad that has not formed', () => {
       notice('SERVER_LOST', 'The server does not answer.', { cause: { code: 'OTHER' } }),
       true,
     ],
-    ["an older release's report of a wrong answer", notice('SERVER_LOST', 'The server is running.'), true],
-    ["an older release's report of a stopped server", notice('SERVER_LOST', 'The server does not answer.'), false],
   ])('shows only what starting the servers would not end: %s', (_, one, isShown) => {
     const atCedar = noticeAt('cedar', one);
     expect(formingOf(serversOf(waiting, waiting, down), atCedar)?.notices).toEqual(isShown ? [atCedar] : []);

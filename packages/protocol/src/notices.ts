@@ -1,5 +1,4 @@
 import { commandWord } from './command-word.ts';
-import { withoutNumbers } from './legacy-wording.ts';
 import { nextSteps } from './next-steps/next-steps.ts';
 import { withNextSteps } from './next-steps/notice-advice.ts';
 import { oneInstance, serverSituationOf } from './next-steps/situation.ts';
@@ -25,14 +24,6 @@ export function notice(code: NoticeCode, text: string, { about, values = {}, ...
 /** The same notice, about the server of this name. */
 export function noticeAt(server: string, one: Notice): Notice {
   return { ...one, id: `${one.id}@${server}`, server };
-}
-
-/**
- * Converts a notice of a server that reports only sentences. Numbers are left out of the id, because they change while
- * the cause lasts.
- */
-export function noticeFromSentence(sentence: string): Notice {
-  return notice('OTHER', sentence, { about: withoutNumbers(sentence) });
 }
 
 // The annotations let the console's bundle leave out the table.
@@ -82,11 +73,6 @@ export function noticeText({ server, text }: Pick<Notice, 'server' | 'text'>): s
 /** A notice with its advice in one line, as in `notices` of a report. */
 export function noticeLine(one: Notice): string {
   return one.code === 'OTHER' ? noticeText(one) : `${noticeText(one)} ${one.advice}`;
-}
-
-/** All notices of a report of any release, the most severe first. */
-export function noticesOf(report: StatusReport): readonly Notice[] {
-  return report.noticeDetails ?? withServerNotices(report, report.notices.map(noticeFromSentence));
 }
 
 /**

@@ -63,7 +63,7 @@ export const welcomeSchema = z.object({
   relays: z.boolean().optional(),
   /** The server is drained or has an alarm: clients should prefer another. */
   avoid: z.boolean().optional(),
-  /** The server accepts `booking` and `book` in a checkout. */
+  /** Always true: a checkout may have `booking` and `book`. Clients refuse a server that lacks it as too old. */
   bookings: z.boolean().optional(),
   /** All servers, with the addresses that clients may connect to. */
   servers: z.array(controlHintSchema),
@@ -107,8 +107,8 @@ const leaseExtensionMs = z.number().optional();
 const receipt = z.string().max(protocolLimits.receiptCharsMax).optional();
 
 /**
- * The hash of the license in force. A client accepts the answer only if it has verified that license. Servers before
- * 0.2.0 name none.
+ * The hash of the license in force. Servers always send it, and a client accepts the answer only if it has verified
+ * that license.
  */
 const licenseHash = z.string().optional();
 
@@ -132,7 +132,7 @@ export const heartbeatAnswerSchema = z.object({
   returnOverMs: z.number().optional(),
   /**
    * The interval over which clients that only hold seats should spread their reconnects after losing their server. It
-   * leaves the next server time for new checkouts. Without it, they use half of `returnOverMs`.
+   * leaves the next server time for new checkouts. Without it, they reconnect immediately.
    */
   spreadOverMs: z.number().optional(),
 });

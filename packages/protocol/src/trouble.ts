@@ -1,6 +1,5 @@
 // The console imports this file, so it must not import a schema.
 import type { Cause, TroubleCode } from '@lic/interfaces';
-import { legacyTroubleCause, withoutResyncAdvice } from './legacy-wording.ts';
 
 /** The trouble of a server, as in a row of a status report or in the facts that servers exchange. */
 export interface ReportedTrouble {
@@ -20,14 +19,17 @@ const knownCodes: Readonly<Record<TroubleCode, true>> = {
   OTHER: true,
 };
 
+/** How the sentence about a damaged or outdated log ends. The next steps know better whether a resync is possible. */
+const resyncEnding = /(?:; it|\. It) is resynced from the other servers by lic repair\.$/;
+
 const isKnown = (code: string): code is TroubleCode => Object.hasOwn(knownCodes, code);
 
 function causeOf({ trouble, troubleCause }: ReportedTrouble): Cause | undefined {
   if (trouble === undefined || trouble === null) return undefined;
-  return troubleCause ?? legacyTroubleCause(trouble);
+  return troubleCause ?? { code: 'OTHER' };
 }
 
-/** The code of a server's trouble, for a server of any release; undefined if it has none. Unknown codes are `OTHER`. */
+/** The code of a server's trouble; undefined if it has none. Unknown codes are `OTHER`. */
 export function troubleCodeOf(server: ReportedTrouble): TroubleCode | undefined {
   const code = causeOf(server)?.code;
   return code === undefined || isKnown(code) ? code : 'OTHER';
@@ -35,7 +37,7 @@ export function troubleCodeOf(server: ReportedTrouble): TroubleCode | undefined 
 
 /** The sentence of a server's trouble, without the advice to resync; undefined if it has no trouble. */
 export function troubleText({ trouble }: ReportedTrouble): string | undefined {
-  return trouble === undefined || trouble === null ? undefined : withoutResyncAdvice(trouble);
+  return trouble === undefined || trouble === null ? undefined : trouble.replace(resyncEnding, '.');
 }
 
 /** Whether a server's trouble comes from a full disk, which may also have made the disk fail. */

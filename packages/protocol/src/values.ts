@@ -215,7 +215,7 @@ export const statusReportSchema = z.object({
   term: z.int(),
   /** The active ledger version. Absent if the report is `stale`. */
   ledgerVersion: z.int().optional(),
-  /** The oldest release of lic that supports `ledgerVersion`, and so the furthest that the servers can be rolled back. */
+  /** The oldest release of lic that the servers can be rolled back to. */
   oldestRelease: z.string().optional(),
   /** The hash of the licenses in force, or null if there are none. */
   licenseHash: z.string().nullable(),
@@ -264,7 +264,7 @@ export const statusReportSchema = z.object({
       /** The web origins whose clients are connected, sorted by most connections. Only administrators see them. */
       origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
       trouble: z.string().optional(),
-      /** The cause of `trouble`. Older servers send none, so read it with `troubleCodeOf`. */
+      /** The cause of `trouble`. `troubleCodeOf` reads it, and maps unknown codes to `OTHER`. */
       troubleCause: causeSchema.optional(),
       /** For an unreachable server: when the reporting server last heard from it, in ISO format. */
       lastContact: z.string().optional(),
@@ -379,8 +379,8 @@ export const statusReportSchema = z.object({
   sessions: z.int(),
   /** Notices as sentences, without those that `quorum` and `servers` show. */
   notices: z.array(z.string()),
-  /** All notices, the most severe first. Servers of 0.0.0 have none: read them with `noticesOf`. */
-  noticeDetails: z.array(noticeSchema).optional(),
+  /** All notices, the most severe first. */
+  noticeDetails: z.array(noticeSchema),
   /** The steps that bring the servers back in sync, in order. Absent if there are none, and on a shared log. */
   nextSteps: z.array(nextStepSchema).optional(),
 });

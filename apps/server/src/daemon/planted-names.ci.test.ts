@@ -3,7 +3,7 @@ import { fileBorrowStore } from '@lic/client/node';
 import { adminKeyOf } from '@lic/core/internal';
 import { type Directory, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { adminRequestSchema, isPublicVerb, noticesOf } from '@lic/protocol/internal';
+import { adminRequestSchema, isPublicVerb } from '@lic/protocol/internal';
 import { resultSchemaOf } from '@lic/protocol/internal/api';
 import { askHttp, listenTo } from '@lic/support/http-client';
 import { slowProfile } from '@lic/support/patient-profile';
@@ -91,7 +91,7 @@ beforeAll(async () => {
   await administer({ verb: 'acknowledge', notice: 'DIRECTORY_INCOMPLETE', note: 'planted-note' });
   await until('wrong secrets are noticed', async () => {
     await askHttp(`${urlOf(1)}/api/v1/status`, { token: 'wrong', localAddress });
-    return noticesOf(await triad.status()).some(({ code }) => code === 'WRONG_SECRETS');
+    return (await triad.status()).noticeDetails.some(({ code }) => code === 'WRONG_SECRETS');
   });
 });
 
@@ -141,7 +141,7 @@ async function anonymousAnswers(rank: number): Promise<ReadonlyMap<string, unkno
 }
 
 async function expectNoNames(...codes: readonly string[]): Promise<void> {
-  const notices = noticesOf(await triad.status());
+  const notices = (await triad.status()).noticeDetails;
   for (const code of codes) expect(notices.find((one) => one.code === code)?.text, code).toMatch(names);
   // One of them is a stand-by.
   for (const rank of [1, 2]) {

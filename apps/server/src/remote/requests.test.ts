@@ -21,6 +21,7 @@ function answer(isFull: boolean, changes: Partial<StatusReport>): StatusAnswer {
     grantsCut: false,
     sessions: 0,
     notices: [],
+    noticeDetails: [],
     ...changes,
   };
   return { server: { name: '', address: 'tcp://127.0.0.1:7411', rank: undefined, token: undefined }, report, isFull };

@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
-import { noticesOf } from '@lic/protocol/internal';
 import { slowProfile } from '@lic/support/patient-profile';
 import { runLic } from '@lic/support/run-lic';
 import { adminTokenPath } from '@lic/support/triad-status';
@@ -103,7 +102,7 @@ export class Triad extends Servers implements AsyncDisposable {
   async bootFirstSite(): Promise<void> {
     for (const name of sites.first) this.#servers.startServer(name);
     await this.until('the second site reports another instance', (status) =>
-      noticesOf(status).some(({ code }) => code === 'OTHER_INSTANCE'),
+      status.noticeDetails.some(({ code }) => code === 'OTHER_INSTANCE'),
     );
   }
 

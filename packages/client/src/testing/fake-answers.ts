@@ -55,6 +55,7 @@ export function statusReport(triad: FakeTriad): StatusReport {
     grantsCut: false,
     sessions: triad.ledger.summary().sessions,
     notices: [],
+    noticeDetails: [],
   };
 }
 

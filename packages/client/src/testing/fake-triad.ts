@@ -186,6 +186,7 @@ export class FakeTriad {
     const { license, licenseHash, repeatAfterMs = 250, leaseMs } = this.#options;
     return {
       t: 'welcome',
+      challenge: 'c'.repeat(43),
       protocol: protocolVersions.max,
       nonce: hello.nonce,
       server: { key, name, rank },

@@ -56,7 +56,7 @@ export class Troubles {
   }
 }
 
-// Released servers and commands recognize the two troubles below by this ending, and replace it with their own advice.
+// `troubleText` in @lic/protocol removes this ending, so that a notice can give its own advice.
 const resyncEnding = 'is resynced from the other servers by lic repair.';
 
 /** The trouble of a server whose log is damaged. */

@@ -29,7 +29,7 @@ export interface HistoryGuardEffects {
 
 /** What is known of a peer since its link came up. */
 interface LinkedPeer {
-  /** The peer's latest report. Undefined until one arrives; servers before 0.5.0 send none. */
+  /** The peer's latest report. Undefined until one arrives. */
   report?: HistoryReport;
   reportedAt: number;
   /** The {@link forkIndex} of the two histories. */
@@ -110,8 +110,8 @@ export class HistoryGuard {
 
   /**
    * Whether a snapshot from the leader of `term` would be dropped if it lacked this server's committed entries. That
-   * takes a leader's id for the last of them in both histories. A log without a commit index, as servers before 0.5.0
-   * leave it, counts as committed.
+   * takes a leader's id for the last of them in both histories. A log that was stored without a commit index
+   * counts as committed.
    */
   canCheckSnapshot(from: PeerId, term: number): boolean {
     const index = this.commitIndex > 0 ? this.commitIndex : lastIndex(this.#raft.state.log);

@@ -28,7 +28,7 @@ export function isReportFrame(frame: Uint8Array): boolean {
   return frame[0] === wireVersion && frame[1] === reportType;
 }
 
-/** Encodes a report as a frame. Servers before 0.5.0 log it and ignore it. */
+/** Encodes a report as a frame. */
 export function encodeReport(report: HistoryReport): Uint8Array {
   const { history, commitIndex, commitChecksum, electable, conflictIndex } = report;
   const writer = new Writer(reportBytes + termBytes * history.length);

@@ -130,7 +130,7 @@ export class GuardedCore {
     );
   }
 
-  /** Opens or closes a link. The peer sends no report, like 0.4.0. */
+  /** Opens or closes a link. The peer's report has not arrived. */
   link(peer: PeerId, up = true): this {
     this.guard.onLink(peer, up);
     this.core.step({ kind: 'link', peer, up });

@@ -1,7 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import type { License } from '../license/license.ts';
 import { licenseSetHash } from '../license/license-set.ts';
-import { limitsReturns } from '../license/newer-terms.ts';
 import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
@@ -14,8 +13,6 @@ import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand, PolicyCommand } from './commands/commands.ts';
 import { whyUndecodable } from './commands/version-gates.ts';
 import {
-  earlyReturnsVersion,
-  firstBackupVersion,
   knowsVersion,
   type LedgerVersionRange,
   ledgerVersions,
@@ -45,7 +42,6 @@ import { seatsAtEnd } from './queries/seats-at-end.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
-import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { readSnapshot } from './snapshot/snapshot-reader.ts';
 import { type PendingSnapshot, writeSnapshot } from './snapshot/snapshot-writer.ts';
 import { sortedAdministrators } from './state/administrator-fields.ts';
@@ -148,14 +144,6 @@ export function createLedger(
       return result;
     },
     snapshot,
-    snapshotFor(versionMax) {
-      const { version, license } = state;
-      const versionMin = license !== null && limitsReturns(license) ? earlyReturnsVersion : firstBackupVersion;
-      const fits = license !== null && versionMax >= versionMin;
-      // The parts of a snapshot that depend on the ledger version are captured synchronously, within `take`.
-      const take = () => ({ hash: state.hash(), chunks: snapshot() });
-      return fits && versionMax < version ? inEarlierForm(state, versionMax, take) : take();
-    },
     async restore(chunks) {
       state = await readSnapshot(chunks, versions, readLicense);
       rewindTime(state, options.restoredTimeMsMax ?? Infinity);

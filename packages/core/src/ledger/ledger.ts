@@ -37,14 +37,6 @@ import type { DeniedAttempt } from './queries/shown-denial.ts';
 export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyViews> {
   summary(): LedgerSummary;
   /**
-   * A snapshot, with its state hash, for a reader that knows ledger versions up to `versionMax`. A snapshot for version
-   * 8 lacks the ids of superseded licenses and whether the ledger yields, and one for 8 or 9 lacks acknowledgements.
-   * One for a version before 11 lacks sign-ins, and administrators with the role `helpdesk`. One for a version before
-   * 13 lacks personal keys.
-   * If the license needs a later version, the snapshot has the version in force.
-   */
-  snapshotFor(versionMax: number): { readonly hash: string; readonly chunks: AsyncIterable<Uint8Array> };
-  /**
    * The reply to a command that would change nothing, because it names a session or borrow that does not exist.
    * Undefined: the command may have an effect and must go through the log.
    */

@@ -132,12 +132,6 @@ it('streams the passing of license time once a minute, since each event makes a 
   expect(eventsIn(stream)).toEqual(['status f0=0', 'change ']);
 });
 
-it('gives codes to the notices of a server before 0.1.0', async () => {
-  const { server, answer } = setUp();
-  server.report = { ...reportWith(), quorum: false };
-  expect((await answer('/api/v1/events')).body.toString()).toContain('"code":"NO_QUORUM"');
-});
-
 it('an address that opens streams and never reads stays within its limit, costs one report, and is disconnected', {
   tags: 'slow',
 }, async () => {

@@ -7,7 +7,16 @@ import { httpApi } from './http-api.ts';
 /** A report with pools of which so many seats are in use. */
 export const reportWith = (...inUse: number[]): StatusReport => ({
   ...{ quorum: true, stale: false, degraded: false, inControl: 1, term: 1, open: true, sessions: 0, grantsCut: false },
-  ...{ licenseHash: null, licenseTime: null, stateHash: null, hashIndex: null, servers: [], grants: [], notices: [] },
+  ...{
+    licenseHash: null,
+    licenseTime: null,
+    stateHash: null,
+    hashIndex: null,
+    servers: [],
+    grants: [],
+    notices: [],
+    noticeDetails: [],
+  },
   pools: inUse.map((used, n) => ({ feature: `f${n}`, version: '1', count: 9, inUse: used, free: 9 - used, queued: 0 })),
 });
 

@@ -1,7 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
-import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ApiContext } from './exchanges.ts';
 import { failureOf, utf8 } from './responses.ts';
@@ -78,9 +77,7 @@ export class StatusFeed {
 }
 
 function stateOf(report: StatusReport, before: State | undefined): State {
-  const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...rest } = report;
-  // The report of a server before 0.1.0 has only the texts of its notices.
-  const fields = { ...rest, noticeDetails: noticesOf(report) };
+  const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...fields } = report;
   const head = JSON.stringify(fields);
   // Each event makes a console read its lists again, so the mere passing of time causes one a minute.
   const comparisonKey = JSON.stringify({ ...fields, licenseTime: minuteOf(report.licenseTime) });

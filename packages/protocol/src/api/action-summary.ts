@@ -1,6 +1,6 @@
 import type { ActionFields, ActionValue } from '@lic/core';
 
-/** The fields of each request of version 0.3.0, in their order in `about`. Later verbs need no entry. */
+/** The fields of each request, in their order in `about`, for records without `fields`. Newer verbs need no entry. */
 const keysOf = new Map(
   Object.entries({
     drain: ['server'],

@@ -1,5 +1,5 @@
 import type { ActionFields } from '@lic/core';
-import { isDefaultReason } from '../legacy-wording.ts';
+import { isDefaultReason } from '../stored-wording.ts';
 import { parseActionSummary } from './action-summary.ts';
 
 /** The verb of the record that follows a refused action. Its fields are that action's `n`, and the `code`. */

@@ -1,5 +1,4 @@
 // The console imports this file, so it must not import a schema.
-import { saysNoConnection } from '../legacy-wording.ts';
 import { troubleCodeOf } from '../trouble.ts';
 import type { Notice, StatusReport } from '../values.ts';
 
@@ -24,14 +23,14 @@ export function describeForming({
   const areWaiting = running.every(
     (server) => server.state === 'forming' && (!server.trouble || troubleCodeOf(server) === 'FORMING'),
   );
-  if (quorum || running.length === 0 || !areWaiting || noticeDetails === undefined) return undefined;
+  if (quorum || running.length === 0 || !areWaiting) return undefined;
   const missing = servers.filter((server) => !running.includes(server)).map(({ name }) => name);
   return { text: waitText(missing), notices: noticeDetails.filter((one) => !isPartOfWait(one)) };
 }
 
-function isPartOfWait({ code, text, cause }: Notice): boolean {
+function isPartOfWait({ code, cause }: Notice): boolean {
   if (code !== 'SERVER_LOST') return code === 'NO_QUORUM' || code === 'SERVER_TROUBLE';
-  return cause === undefined ? saysNoConnection(text) : cause.code === 'NO_CONNECTION';
+  return cause?.code === 'NO_CONNECTION';
 }
 
 function waitText(missing: readonly string[]): string {

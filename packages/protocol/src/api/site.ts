@@ -1,6 +1,6 @@
 import { paidCount, stepCount } from '@lic/core/internal';
 import * as z from 'zod';
-import { noticesOf, noticeText, publicNotice } from '../notices.ts';
+import { noticeText, publicNotice } from '../notices.ts';
 import type { StatusReport } from '../values.ts';
 import { describeForming } from './forming.ts';
 import { stepsOfPool } from './pool-timeline.ts';
@@ -75,7 +75,7 @@ function healthOf({ quorum, open, degraded }: StatusReport, isUnlicensed: boolea
 function problemOf(report: StatusReport): TriadSummary['problem'] {
   const forming = describeForming(report);
   if (forming !== undefined) return { severity: 'warning', text: `The triad has not formed yet. ${forming.text}` };
-  const notice = noticesOf(report).find(({ acknowledged }) => acknowledged === undefined);
+  const notice = report.noticeDetails.find(({ acknowledged }) => acknowledged === undefined);
   if (notice === undefined || notice.severity === 'info') return undefined;
   return { severity: notice.severity, text: noticeText(publicNotice(notice)) };
 }

@@ -42,6 +42,7 @@ function shownFor(servers: readonly Partial<ServerInReport>[], changes: Partial<
     grantsCut: false,
     sessions: 0,
     notices: [],
+    noticeDetails: [],
     ...changes,
   };
   showStatus(report);
@@ -88,18 +89,10 @@ it('shows no rank for a leader that the current license has replaced', () => {
 });
 
 it('says for each address why no server was reached', () => {
-  const notices = ['tcp://10.0.0.1:7411: refused', 'tcp://10.0.0.2:7411: refused'];
-  const text = shownFor([{ state: 'unreachable' }, { state: 'unreachable' }], { quorum: false, notices });
-  expect(text).toContain(`unknown.\n! ${notices.join('\n! ')}\n\n`);
-});
-
-it('gives advice for the report of an older version, which has only states and notice texts', () => {
-  const text = shownFor([{}, { state: 'unreachable' }, { trouble: 'No space left for the log.' }], {
-    notices: ['Old words.'],
-  });
-  expect(text).toMatch(
-    /! server-3: No space.*\n {2}Free up disk space.*\n! server-2: .*\n {2}Start the server.*\n! Old words\.\n\n/,
-  );
+  const reasons = ['tcp://10.0.0.1:7411: refused', 'tcp://10.0.0.2:7411: refused'];
+  const noticeDetails = reasons.map((text) => notice('OTHER', text));
+  const text = shownFor([{ state: 'unreachable' }, { state: 'unreachable' }], { quorum: false, noticeDetails });
+  expect(text).toContain(`unknown.\n! ${reasons.join('\n! ')}\n\n`);
 });
 
 it('shows reserved seats apart from those that anybody can get', () => {
@@ -149,7 +142,7 @@ function shownAlone(first: Partial<ServerInReport>, ...notices: readonly Notice[
   const noticeDetails = withServerNotices({ quorum: false, servers }, notices);
   return shownFor(servers, { quorum: false, noticeDetails }).split('\n\n')[0]!;
 }
-const waiting = { state: 'forming', trouble: "s2 and s3 can't be reached. All servers must be up to form." } as const;
+const waiting = { state: 'forming', trouble: "s2 and s3 can't be reached. All servers must be up to form.", troubleCause: { code: 'FORMING' } } as const;
 
 it('prints one line while a new triad waits for its servers, and the notices that waiting does not end', () => {
   expect(shownAlone(waiting)).toBe('Forming: Waiting for s2 and s3. Start those servers, or check the firewall.');

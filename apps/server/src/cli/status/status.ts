@@ -1,7 +1,7 @@
 import { endText } from '@lic/core/internal';
 import { plural, pluralForm } from '@lic/interfaces/internal';
-import type { Notice, StatusReport } from '@lic/protocol';
-import { controlReasonText, noticesOf, noticeText, stepLines } from '@lic/protocol/internal';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
+import { controlReasonText, noticeText, stepLines } from '@lic/protocol/internal';
 import { describeForming, describePool, describeReservations, describeRollback } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
@@ -42,6 +42,9 @@ async function askServers(options: ServerListOptions): Promise<readonly StatusAn
 
 /** The report if no server answered. */
 function nothingReached(answers: readonly StatusAnswer[]): StatusReport {
+  const notices = answers.flatMap((answer) =>
+    'error' in answer ? [`${answer.server.address}: ${describeFailure(answer.error)}`] : [],
+  );
   return {
     quorum: false,
     stale: true,
@@ -64,9 +67,8 @@ function nothingReached(answers: readonly StatusAnswer[]): StatusReport {
     grants: [],
     grantsCut: false,
     sessions: 0,
-    notices: answers.flatMap((answer) =>
-      'error' in answer ? [`${answer.server.address}: ${describeFailure(answer.error)}`] : [],
-    ),
+    notices,
+    noticeDetails: notices.map((text) => notice('OTHER', text, { about: text })),
   };
 }
 
@@ -167,14 +169,12 @@ function failoverTexts({ controlChanges = [], control }: StatusReport): readonly
 const marks = { critical: ['red', '!'], warning: ['yellow', '!'], info: ['dim', 'i'] } as const;
 
 function showNotices(report: StatusReport): void {
-  const all = describeForming(report)?.notices ?? noticesOf(report);
-  for (const notice of [...all.filter((one) => !one.acknowledged), ...all.filter((one) => one.acknowledged)]) {
-    const { code, severity, acknowledged } = notice;
-    const advice = notice.seeNextSteps === true ? 'See the next steps below.' : notice.advice;
-    // If no server was reached, only the notices that give the reason for each address are shown.
-    if (isNoneReached(report) && code !== 'OTHER') continue;
+  const all = describeForming(report)?.notices ?? report.noticeDetails ?? [];
+  for (const shown of [...all.filter((one) => !one.acknowledged), ...all.filter((one) => one.acknowledged)]) {
+    const { code, severity, acknowledged } = shown;
+    const advice = shown.seeNextSteps === true ? 'See the next steps below.' : shown.advice;
     const [colour, mark] = marks[acknowledged === undefined ? severity : 'info'];
-    print(`${style(colour, mark)} ${plain(noticeText(notice))}`);
+    print(`${style(colour, mark)} ${plain(noticeText(shown))}`);
     if (code !== 'OTHER')
       print(style('dim', plain(`  ${acknowledged ? acknowledgedText(acknowledged) : advice} (${code})`)));
   }

@@ -1,7 +1,6 @@
 import { open, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { chainRecord, chainStart, readUsageFileName } from '@lic/core/internal';
-import { noticesOf } from '@lic/protocol/internal';
 import { until } from '@lic/support/waiting';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -171,7 +170,7 @@ describe('lic restore', () => {
     const before = await Promise.all((await filesAt(1)).map((path) => readFile(path, 'utf8')));
     const server = await site.start(1);
     await until('the recovery', async () => server.inspect().ledger.usage().records > lines.length || undefined);
-    const codes = async () => noticesOf(await server.status()).map(({ code }) => code);
+    const codes = async () => (await server.status()).noticeDetails.map(({ code }) => code);
     await expect.poll(codes, { timeout: 60_000 }).toContain('USAGE_SET_ASIDE');
     await site.stopAll();
     const after = await Promise.all((await filesAt(1)).map((path) => readFile(path, 'utf8')));

@@ -126,12 +126,6 @@ it('has the members in the hash and in a snapshot, as they were when it began', 
   expect(copy.explainPolicy('cad', asker).code).toBe('MAX_REACHED');
 });
 
-it('leaves the members out of a backup for an older reader, after which the group is unread', async () => {
-  const { hash, chunks } = fixtureWith('exclude: [{ group: design }]', 'eve').ledger.snapshotFor(directoryVersion - 1);
-  const copy = await restored(chunks);
-  expect([copy.hash(), copy.explainGroups('ann')]).toMatchObject([hash, [{ onlyExcludes: 'unread' }]]);
-});
-
 it('needs its ledger version, and takes only bounded commands', () => {
   const fixture = new LedgerFixture(features, { ledgerVersion: directoryVersion - 1 });
   expect(fixture.reply(members(['ann']))).toMatchObject({ code: 'BAD_COMMAND' });

@@ -25,16 +25,6 @@ it('an acknowledgement is in the hash and the snapshot until it is forgotten', a
   expect(fixture.ledger.hash()).toBe(before);
 });
 
-it('a backup for an older reader leaves acknowledgements out', async () => {
-  const fixture = new LedgerFixture(features);
-  acknowledge(fixture, 'NO_TLS@a');
-  const max = acknowledgementsVersion - 1;
-  const { hash, chunks } = fixture.ledger.snapshotFor(max);
-  const older = createLedger({ verifyLicense: () => {}, versions: { min: 1, max } });
-  await older.restore(chunks);
-  expect([older.hash(), older.acknowledgements()]).toEqual([hash, []]);
-});
-
 it('acknowledgements need their ledger version and a known sender, and are limited', () => {
   const fixture = new LedgerFixture(features, { ledgerVersion: acknowledgementsVersion - 1 });
   expect(acknowledge(fixture, 'a')).toMatchObject({ kind: 'rejected', code: 'BAD_COMMAND' });

@@ -3,7 +3,6 @@ import type { UserAddCommand } from '../commands/commands.ts';
 import { personalKeysVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { licenseKeyCredential } from '../contract/personal-keys.ts';
-import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
 
 const features = [
@@ -172,19 +171,6 @@ describe('the ledger version before personal keys', () => {
     stamped.run({ kind: 'userRemove', names: ['ann'] });
     stamped.run({ kind: 'userRequire', on: true });
     expect(stamped.ledger.hash()).toBe(plain.ledger.hash());
-  });
-
-  it('gets a backup without a trace of keys', async () => {
-    const { ledger } = annWaits();
-    const before = ledger.hash();
-    const older = createLedger({ verifyLicense: () => undefined, versions: { min: 1, max: ledgerVersion } });
-    await older.restore(ledger.snapshotFor(ledgerVersion).chunks);
-    expect(older.summary()).toMatchObject({ grants: 2, queued: 1 });
-    for await (const chunk of older.snapshot()) {
-      expect(Buffer.from(chunk).includes('ann-1')).toBe(false);
-      expect(Buffer.from(chunk).includes(`!${secretHash('ann')}`)).toBe(false);
-    }
-    expect(ledger.hash()).toBe(before);
   });
 });
 

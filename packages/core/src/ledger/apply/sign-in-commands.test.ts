@@ -127,23 +127,6 @@ describe('the role helpdesk', () => {
     expect(fixture.ledger.hash()).toBe(hash);
   });
 
-  it('is left out of a backup for an older reader, and so are sign-ins', async () => {
-    const fixture = new LedgerFixture(features);
-    fixture.run(helpdesk);
-    fixture.run({ kind: 'admin', name: 'vera', right: { key: 'vera', role: 'viewer' } });
-    signIn(fixture, 'a');
-    const max = signInsVersion - 1;
-    const { hash, chunks } = fixture.ledger.snapshotFor(max);
-    const older = createLedger({ verifyLicense: () => {}, versions: { min: 1, max } });
-    await older.restore(chunks);
-    expect([older.hash(), older.administrators().map(({ name }) => name), older.signIns?.()]).toEqual([
-      hash,
-      ['vera'],
-      [],
-    ]);
-    expect(fixture.ledger.administrators()).toHaveLength(2);
-  });
-
   it('does not count while an entry that may be committed changes it to viewer', () => {
     const fixture = new LedgerFixture(features);
     fixture.run(helpdesk);

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parsePolicy } from '../../policy/parse-policy.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import { createLedger } from '../create-ledger.ts';
 import { type CheckoutOptions, LedgerFixture, secretHash, type TestFeature } from '../testing/ledger-fixture.ts';
 
 const booking = secretHash('job');
@@ -177,19 +176,6 @@ describe('a booking', () => {
     const fixture = new LedgerFixture([cad], { ledgerVersion: 10 });
     fixture.client('booker').take('cad', { count: 2, ...book });
     expect(seats(fixture)).toBe('2 in use, 0 booked');
-  });
-
-  it('is an ordinary grant in the backup of an older lic', async () => {
-    const { fixture, job } = booked([cad, mesh]);
-    job.take('cad', { booking });
-    job.checkout('cad', { count: 4, ...book, more: [{ feature: 'mesh', count: 1 }], waitMs: 1000 });
-    const before = fixture.ledger.hash();
-    const { hash, chunks } = fixture.ledger.snapshotFor(10);
-    const older = createLedger({ verifyLicense: () => undefined, versions: { min: 1, max: 10 } });
-    await older.restore(chunks);
-    expect(older.hash()).toBe(hash);
-    expect(older.pools()[0]).toEqual({ ...fixture.pool('cad'), booked: undefined });
-    expect(fixture.ledger.hash()).toBe(before);
   });
 });
 

@@ -152,13 +152,3 @@ describe('a limit on early returns', () => {
     },
   );
 });
-
-it('backs up a license that limits returns for an older reader that knows this term', async () => {
-  const fixture = new LedgerFixture([twoADay]);
-  giveBack(fixture, borrow(fixture));
-  const { hash, chunks } = fixture.ledger.snapshotFor(earlyReturnsVersion);
-  const older = createLedger({ verifyLicense: () => {}, versions: { min: 1, max: earlyReturnsVersion } });
-  await older.restore(chunks);
-  expect(older.hash()).toBe(hash);
-  expect(older.pools()).toMatchObject([{ earlyReturns: { left: 1 } }]);
-});

@@ -39,8 +39,6 @@ export const leaseExtensionVersion = 7;
 export const recordedProjectsVersion = 8;
 /** Policies may say who may borrow. */
 export const borrowersVersion = 8;
-/** The newest version that `lic backup` of 0.1.0 can read. Its request does not name a version. */
-export const firstBackupVersion = 8;
 
 /** Adds `incident`, and its record in the usage record. */
 export const incidentsVersion = 9;

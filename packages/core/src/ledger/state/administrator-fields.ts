@@ -1,5 +1,4 @@
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
-import { signInsVersion } from '../contract/ledger-versions.ts';
 import type { Acknowledgement, Administrator, SignIn } from '../contract/views.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 
@@ -12,11 +11,8 @@ export function sortedAdministrators(administrators: Administrators): readonly A
 }
 
 /** Streams all administrators. From `administratorsVersion` on they are part of the global state. */
-export function streamAdministrators(stream: FieldStream, administrators: Administrators, version: number): void {
-  // A backup for an older reader leaves out the role that the reader does not know.
-  const known = sortedAdministrators(administrators).filter(
-    ({ role }) => role !== 'helpdesk' || version >= signInsVersion,
-  );
+export function streamAdministrators(stream: FieldStream, administrators: Administrators): void {
+  const known = sortedAdministrators(administrators);
   for (let at = 0, count = stream.uint(known.length); at < count; at++) {
     const one = known[at];
     const name = stream.text(one?.name ?? '');

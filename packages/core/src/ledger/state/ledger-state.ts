@@ -453,7 +453,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   usage.unsigned = stream.uint(usage.unsigned);
   usage.unsignedSinceMs = stream.uint(usage.unsignedSinceMs);
   if (state.version >= administratorsVersion) {
-    streamAdministrators(stream, state.administrators, state.version);
+    streamAdministrators(stream, state.administrators);
     streamOwnActions(stream, state.ownActions);
   }
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);

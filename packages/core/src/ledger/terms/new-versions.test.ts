@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
 import { movedSeatsVersion } from '../contract/ledger-versions.ts';
-import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture, secretHash, sessionId, type TestFeature } from '../testing/ledger-fixture.ts';
 
 const borrow = { longestSeconds: 86_400, countMax: 2 };
@@ -142,20 +141,6 @@ describe('a license with a new version', () => {
     const token = { borrow: sessionId('lost'), feature: 'cad', version: '12', count: 1, user: 'ann', host: 'desk' };
     fixture.run({ kind: 'acceptBorrow', ...token, sinceMs: fixture.atMs, untilMs: fixture.atMs + 60_000 });
     expect(inUse()).toEqual({ 13: 1 });
-  });
-
-  it.each([
-    [movedSeatsVersion, '12'],
-    [movedSeatsVersion - 1, undefined],
-  ])('can be backed up for ledger version %i', async (version, granted) => {
-    const { ledger, ann, load } = site({ borrow, named });
-    ann.take('cad');
-    ann.borrow('cad');
-    load('13');
-    const [hash, copy] = [ledger.hash(), createLedger({ verifyLicense: () => undefined })];
-    await copy.restore(ledger.snapshotFor(version).chunks);
-    expect([...copy.grants()].map(({ grantedVersion }) => grantedVersion)).toEqual([granted, granted]);
-    expect(ledger.hash()).toBe(hash);
   });
 });
 

@@ -6,6 +6,7 @@ import { setUp } from '../plug-in.test.fixture.ts';
 const welcome: ServerMessage = {
   ...{ t: 'welcome', protocol: 3, nonce: 'n'.repeat(43), server: { key: 'a', name: 'a', rank: 1 }, signature: '' },
   ...{ instance: null, bootId: '', licenseHash: 'abc', state: 'in-control', term: 1, control: null, servers: [] },
+  challenge: 'c'.repeat(43),
   settings: { repeatAfterMs: 250, leaseMs: 60_000 },
 };
 const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 1, position: 2, untilMs: 1 };

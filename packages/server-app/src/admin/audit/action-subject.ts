@@ -2,7 +2,7 @@ import { type GrantView, splitLicenses } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
 import { noticeText } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { withStoredText } from '../../cluster/replica/legacy-wording.ts';
+import { withStoredText } from '../../cluster/replica/stored-wording.ts';
 import { findNotice, type NoticeSource } from '../../observe/status/acknowledgements.ts';
 import { revisionOf } from './policy-revision.ts';
 

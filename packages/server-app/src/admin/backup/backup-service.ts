@@ -1,5 +1,4 @@
 import { joinLicenses } from '@lic/core';
-import { firstBackupVersion } from '@lic/core/internal';
 import { LicError, type Timer } from '@lic/interfaces';
 import type { BackupHead, VerbResult } from '@lic/protocol/internal/api';
 import { generateId } from '../../cluster/forming/directory-record.ts';
@@ -37,10 +36,10 @@ export class BackupService {
 
   /**
    * The first part of a ledger that has all that was committed before, and whose usage record ends with a signature.
-   * Throws `BUSY`, `NOT_READY`, and the errors of consensus. `lic backup` reads its file back, so an older `lic` gets a
-   * ledger version that it knows.
+   * Throws `BUSY`, `NOT_READY`, the errors of consensus, and `READER_TOO_OLD` if the ledger's version is above
+   * `ledgerVersionMax`.
    */
-  async begin(ledgerVersionMax = firstBackupVersion): Promise<BackupPart> {
+  async begin(ledgerVersionMax = Number.POSITIVE_INFINITY): Promise<BackupPart> {
     const { head, chunks } = await this.#parts.signer.signAll(() => this.#snapshot(ledgerVersionMax));
     return { head, ...(await this.#partOf(chunks)) };
   }
@@ -55,15 +54,20 @@ export class BackupService {
       );
     if (this.#open.size >= backupLimits.openMax)
       throw new LicError('BUSY', `${backupLimits.openMax} backups are in progress. Try again in a minute.`, retryable);
-    const snapshot = ledger.snapshotFor(ledgerVersionMax);
+    const { ledgerVersion } = ledger.summary();
+    if (ledgerVersion > ledgerVersionMax)
+      throw new LicError(
+        'READER_TOO_OLD',
+        `The servers use ledger version ${ledgerVersion}, but the program that requested the backup supports only up to ${ledgerVersionMax}. Upgrade lic on that machine.`,
+      );
     const head: BackupHead = {
       takenAt: new Date(runtime.now()).toISOString(),
       server: roster.nameOf(self),
-      stateHash: snapshot.hash,
+      stateHash: ledger.hash(),
       records: ledger.usage().records,
       license: joinLicenses(ledger.licenseTexts()),
     };
-    const chunks = snapshot.chunks[Symbol.asyncIterator]();
+    const chunks = ledger.snapshot()[Symbol.asyncIterator]();
     this.#open.add(chunks);
     return { head, chunks };
   }

@@ -11,7 +11,7 @@ const listLimits = { rulesMax: 100, featuresMax: 5 } as const;
 /** What a change of licenses does to the policy. Both are empty if every rule keeps its effect. */
 interface PolicyEffects {
   readonly facts: Pick<VerbResult<'reload'>, 'lostRules' | 'lostRuleCount'>;
-  /** For the message, which is all that older commands and the log of a pull show. */
+  /** For the message, which is all that the log of a pull shows. */
   readonly warnings: readonly string[];
 }
 

@@ -10,14 +10,14 @@ const keptMs = 1_000;
 const answerMs = 1_000;
 
 const durations = z.array(z.tuple([z.string(), z.number()]));
-const activitySchema = z.object({ silent: durations, idle: durations, ending: durations.default([]) }).nullable();
+const activitySchema = z.object({ silent: durations, idle: durations, ending: durations }).nullable();
 
 export interface KnownActivity {
   /** How long sessions have been silent and grants idle, ms. Those that are neither are absent. */
   readonly silent: ReadonlyMap<string, number>;
   readonly idle: ReadonlyMap<string, number>;
-  /** The license time at which each *ending* grant is free at the latest. A leader before 0.8.0 names none. */
-  readonly endingUntil?: ReadonlyMap<string, number>;
+  /** The license time at which each *ending* grant is free at the latest. */
+  readonly endingUntil: ReadonlyMap<string, number>;
 }
 
 export interface LeaderActivityParts
@@ -28,7 +28,7 @@ export interface LeaderActivityParts
 
 /**
  * Returns a function that asks the leader which clients are silent or idle. It resolves to undefined if no leader
- * answers, or if the leader has a version before 0.2.0.
+ * answers.
  */
 export function leaderActivity(parts: LeaderActivityParts): () => Promise<KnownActivity | undefined> {
   const { runtime, calls, status, self, clock } = parts;

@@ -6,7 +6,7 @@ import { mapInSteps } from './search.ts';
 
 /**
  * Answers `policySeats`. The numbers would confirm a guess at a name, so users and projects count only for a caller who
- * sees names. Hosts always count, because `lic slurm loop` of 0.4.0 has no secret, and finds reserved seats by them.
+ * sees names. Hosts always count, because `lic slurm loop` may run without a secret, and finds reserved seats by them.
  */
 export function* policySeats(
   ledger: Pick<Ledger, 'explainPolicy' | 'license'>,

@@ -63,7 +63,7 @@ it('filters, counts and sorts by what holders are doing', () => {
   const own = (id: string) => ({ ...grant(id), session: id });
   const grants = [...['g1', 'g2', 'g3', 'g4'].map(own), { ...grant('b1', 'borrowed'), session: '' }];
   const silent = new Map(Object.entries({ g3: 31_000, g4: 50_000 }));
-  const activity = { silent, idle: new Map(Object.entries({ g2: 400_000, g4: 900_000 })) };
+  const activity = { silent, idle: new Map(Object.entries({ g2: 400_000, g4: 900_000 })), endingUntil: new Map() };
   expect(pageOf(grants, { only: 'idle' }, { activity })).toMatchObject({
     rows: [{ id: 'g2', state: 'active', idleMs: 400_000 }],
     total: 1,

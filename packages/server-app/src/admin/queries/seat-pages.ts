@@ -48,7 +48,7 @@ export function* grantPage(
   const last = hasMore && sort === undefined ? rows.at(-1) : undefined;
   const shown = yield* mapInSteps(rows, (grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
-    const endingUntilMs = activity?.endingUntil?.get(grant.id);
+    const endingUntilMs = activity?.endingUntil.get(grant.id);
     return { ...grantInReport(grant, { endingUntilMs }), ...groupsIn(grant), ...durations, ...keptOf(ledger, grant) };
   });
   return {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { rejoinRollbackWarning } from './rejoin-rollback.ts';
 
 const cedar = { id: 'c', name: 'cedar', rank: 3, addresses: [] };
-const permanent = /cedar uses ledger version 15\. After the rejoin, ash can't .* older than 1\.0\.0\.$/;
+const permanent = /cedar uses ledger version 15\. After the rejoin, ash can't .* older than 1\.1\.0\.$/;
 
 it.each([
   { own: 15, joined: 15, holdUpgrade: true, warning: undefined },

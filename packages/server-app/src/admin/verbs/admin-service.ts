@@ -1,11 +1,11 @@
-import { firstBackupVersion, refusalError } from '@lic/core/internal';
+import { refusalError } from '@lic/core/internal';
 import { LicError, type PeerId } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { controlRequestSchema } from '@lic/protocol/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { withHoldAdvice } from '../../cluster/members/upgrade-hold.ts';
-import { areActionsRecorded, withRecord } from '../audit/actions.ts';
+import { withRecord } from '../audit/actions.ts';
 import { type LocalAction, localActionSchema } from '../audit/local-actions.ts';
 import { PolicyReviewer } from '../policy/policy-reviewer.ts';
 import { answerLicenseChecks, verifiedBy } from './change-licenses.ts';
@@ -17,7 +17,7 @@ const forwardMs = 10_000;
 /** How long recording an action may delay a verb that needs no quorum, ms. */
 const recordMs = 1_000;
 
-/** A request with its sender, as servers forward it from ledger version 7 on. */
+/** A forwarded request with its sender. Below ledger version 7, a standby of 1.1.0 sends only the request. */
 const forwardedSchema = z.strictObject({ by: z.string(), request: z.unknown() });
 
 /**
@@ -44,7 +44,6 @@ export class AdminService {
       // A newer server may know verbs that this one does not.
       const request = controlRequestSchema.safeParse(asked);
       if (!request.success)
-        // Released commands recognize this refusal by its last five words.
         throw new LicError('ADMIN_FAILED', 'The leader runs a different version and does not know this command.', {
           details: { reason: 'UNKNOWN_COMMAND' },
         });
@@ -66,7 +65,7 @@ export class AdminService {
    * verb's own.
    */
   async run(request: ControlRequest, by: string): Promise<AdminOutcome> {
-    const { self, status, calls, ledger } = this.#context;
+    const { self, status, calls } = this.#context;
     const complete = await this.#forLeader(request);
     const { state, leader } = status.view();
     if (state === 'in-control') return this.#runHere(complete, by);
@@ -77,9 +76,7 @@ export class AdminService {
         { retryable: true },
       );
     }
-    // Servers before ledger version 7 know no named administrators, and expect no sender.
-    const forwarded = areActionsRecorded(ledger) ? { by, request: complete } : complete;
-    return outcomeSchema.parse(await calls.call(leader, 'admin.run', forwarded, forwardMs));
+    return outcomeSchema.parse(await calls.call(leader, 'admin.run', { by, request: complete }, forwardMs));
   }
 
   /**
@@ -96,13 +93,10 @@ export class AdminService {
 
   /** The request as the leader needs it. */
   async #forLeader(request: ControlRequest): Promise<ControlRequest> {
-    const { license, roster, self, ledger } = this.#context;
+    const { license, roster, self } = this.#context;
     // The license file to load is the one on the server that the administrator has asked.
     if (request.verb === 'reload' && request.license === undefined)
       return { ...request, license: (await verifiedBy(roster, self, license.read())).text };
-    // Until a later version is in force, the leader may refuse `ledgerVersionMax` as unknown.
-    if (request.verb === 'backup' && request.next === undefined && ledger.summary().ledgerVersion <= firstBackupVersion)
-      return { verb: 'backup' };
     return request;
   }
 

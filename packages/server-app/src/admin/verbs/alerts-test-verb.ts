@@ -17,8 +17,6 @@ export const alertsTest: Verb<'alertsTest'> = async ({ alerts, roster, calls, se
         ? results
         : [{ to: null, error: "No alert receivers are configured in the server's `alerts` setting." }];
     } catch (error) {
-      if (isLicError(error, 'METHOD_UNKNOWN'))
-        return [{ to: null, error: "The server's version does not support alerts." }];
       return [
         {
           to: null,

@@ -42,7 +42,7 @@ async function report({ directory: sync, ledger, options }: VerbContext): Promis
 
 function factsOf({ state, names, ...rest }: GroupOutcome) {
   const facts = { ...rest, ...(names && { problem: `${rest.problem} ${names}` }) };
-  // `lic` 0.3.0 refuses a state that it does not know.
+  // The result has no state of its own for this, but a flag.
   return state === 'incomplete' ? ({ ...facts, state: 'failed', isIncomplete: true } as const) : { ...facts, state };
 }
 

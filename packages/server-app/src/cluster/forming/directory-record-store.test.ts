@@ -109,11 +109,11 @@ describe('a directory’s record', () => {
     new TextDecoder().decode(encodeDirectoryRecord(record));
   const formed = beginning('x');
 
-  it('of format 1 is read unchanged, and stays in format 1 while it needs no new field', () => {
+  it('of format 1 is read unchanged, and written in format 3', () => {
     const old = JSON.stringify({ format: 1, incarnation: 'x', formed });
     const record = decodeDirectoryRecord(new TextEncoder().encode(old));
     expect(record).toEqual({ incarnation: 'x', formed });
-    expect(text(record)).toBe(old);
+    expect(text(record)).toBe(JSON.stringify({ format: 3, incarnation: 'x', formed }));
   });
 
   it('of format 2 holds the fields that format 1 lacks', () => {
@@ -121,8 +121,7 @@ describe('a directory’s record', () => {
       { incarnation: 'x', formed, recovering: true },
       { incarnation: 'x', offer: formed, offeredBy: 'me' },
     ] as const) {
-      expect(text(record)).toMatch(/^{"format":2,/);
-      expect(decodeDirectoryRecord(encodeDirectoryRecord(record))).toEqual(record);
+      expect(decodeDirectoryRecord(Buffer.from(JSON.stringify({ format: 2, ...record })))).toEqual(record);
     }
     const mixed = new TextEncoder().encode(JSON.stringify({ format: 1, incarnation: 'x', formed, recovering: true }));
     expect(() => decodeDirectoryRecord(mixed)).toThrow(expect.objectContaining({ code: 'FOLDER_RECORD_INVALID' }));

@@ -82,14 +82,9 @@ export function decodeDirectoryRecord(bytes: Uint8Array): DirectoryRecord {
   return record;
 }
 
-/** Encodes a record in the oldest format that has its fields, so that earlier versions can read it. */
+/** Encodes a record in the newest format. */
 export function encodeDirectoryRecord(record: DirectoryRecord): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify({ format: oldestFormatOf(record), ...record }));
-}
-
-function oldestFormatOf({ offeredBy, recovering, rejoining }: DirectoryRecord): keyof typeof formats {
-  if (rejoining !== undefined) return 3;
-  return offeredBy === undefined && recovering === undefined ? 1 : 2;
+  return new TextEncoder().encode(JSON.stringify({ format: 3, ...record }));
 }
 
 /** Whether an offer leaves out a server that was missing when two of three formed (`lic form`). */

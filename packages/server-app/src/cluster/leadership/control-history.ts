@@ -40,7 +40,6 @@ export class ControlHistory {
   }
 
   #share(peer: PeerId): void {
-    // Servers before 0.2.0 don't know the call.
     void this.#parts.calls
       .call(peer, 'control.history', this.changes, callMs)
       .then((theirs) => this.#merge(theirs))

@@ -20,9 +20,9 @@ interface SignedSet extends ShownLicense {
 
 /**
  * Grants nothing to a connection whose client may not trust the license in force (guarantee C2
- * Verified licenses). Clients before 0.2.0 verify only the license of the welcome. They would also accept a later
- * license if it has no new signer and still names the server that greeted them. Otherwise the connection is closed, and
- * the client verifies the next welcome. Newer clients need this too: one that misses the answer would accept the grant
+ * Verified licenses). A client that has verified the welcome's license would also accept a later one if that has no
+ * new signer, and still names the server that greeted it. Otherwise the connection is closed, and the client verifies
+ * the next welcome. Its own check of each grant is not enough: a client that misses the answer would accept the grant
  * from a resume under a later license.
  */
 export class SignerGuard {
@@ -90,7 +90,7 @@ export class SignerGuard {
 
   #trusts(link: ClientLink, { hash, signers, serverKeys }: SignedSet): boolean {
     const shown = link.shownLicense;
-    // A stand-by of an older version does not report which license it has shown. HTTP callers verify no license.
+    // HTTP callers verify no license.
     if (shown === undefined || shown.hash === hash || isOverHttp(link)) return true;
     return isSubset(signers, shown.signers) && serverKeys.includes(link.relayedBy ?? this.#parts.self);
   }

@@ -22,7 +22,7 @@ export function allowedVersion({ options, ledger }: UpgradeHoldParts): number {
 }
 
 /**
- * What a server tells the others about ledger versions. Leaders of all releases respect `ledgerVersionMax`, and wait
+ * What a server tells the others about ledger versions. Leaders respect `ledgerVersionMax`, and wait
  * for a server that omits it. A server that holds the upgrade omits it until it has learned the active version.
  */
 export function versionFacts(

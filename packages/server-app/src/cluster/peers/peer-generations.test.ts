@@ -1,4 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { posingAs } from './earlier-releases.test.fixture.ts';
@@ -23,11 +24,12 @@ function twoHosts() {
     const transport = release === undefined ? plain : posingAs(release, plain);
     const server = await startPeers({ scheme: ed25519Scheme, members, at, runtime, transport, ...options });
     const questions: string[] = [];
-    createPeerCalls(server.peers, { runtime }).handle('rivals.isLeaving', (_params, from) => {
+    const calls = createPeerCalls(server.peers, { runtime });
+    calls.handle('rivals.isLeaving', (_params, from) => {
       questions.push(from);
       return false;
     });
-    return { ...server, name, questions };
+    return { ...server, name, calls, questions };
   }
   return { world, network, start };
 }
@@ -61,6 +63,18 @@ describe.each([
     await world.run({ forMs: 10 });
     expect(own.events.slice(1)).toEqual([`end ${peer.name} reset`, `up ${peer.name}`, `${peer.name} says hello`]);
     expect(peer.questions).toEqual([]);
+  });
+
+  it('does not take a peer for an older one if its answer is a transient error', async () => {
+    const { world, start } = twoHosts();
+    const own = await start(at);
+    const peer = await start(peerAt, '1.1.0');
+    peer.calls.handle('rivals.isLeaving', () => Promise.reject(new LicError('PEER_BUSY', 'Too many calls.')));
+    await world.run({ forMs: 200 });
+    expect([own.events, own.peers.refusals()]).toEqual([[], []]);
+    peer.calls.handle('rivals.isLeaving', () => false);
+    await world.run({ forMs: 2_000 });
+    expect(own.events).toEqual([`up ${peer.name}`]);
   });
 
   it('gives an older peer no link until it is upgraded, and both say why', async () => {

@@ -60,7 +60,9 @@ export class PeerGenerations {
       link.view('calls').onFrame((frame) => {
         const message = decodeCall(frame);
         if (message === undefined || 'method' in message) return;
-        this.#note(link.bootId, 'result' in message ? 1 : 0);
+        if ('result' in message) this.#note(link.bootId, 1);
+        // Any other error proves nothing, so the peer is asked again.
+        else if (message.error.code === 'METHOD_UNKNOWN') this.#note(link.bootId, 0);
         resolve();
       });
     });

@@ -75,7 +75,7 @@ it('a leader describes its instance in each offer, and reports a rival only unti
   expect(yielding).not.toHaveProperty('isDissolving');
 
   const noticeCodes = async () =>
-    (await triad.during(triad.leader.server.status())).noticeDetails?.map(({ code }) => code);
+    (await triad.during(triad.leader.server.status())).noticeDetails.map(({ code }) => code);
   await triad.during(peers.stop());
   triad.network.killHost('tertiary');
   // A change of another link says nothing about the rival, so the wait for its seats has not begun.

@@ -39,7 +39,7 @@ async function serverOn(listen: readonly string[], acceptsPlain: boolean, answer
 
 const plainListen = ['tcp://0.0.0.0:7411', 'ws://0.0.0.0:7412'];
 const tlsListen = ['tls://0.0.0.0:7411', 'wss://0.0.0.0:7412'];
-const unknownMethod = new LicError('METHOD_UNKNOWN', 'An earlier release does not say how it listens.');
+const unknownMethod = new LicError('METHOD_UNKNOWN', 'A server without TLS transports does not say how it listens.');
 
 it('leaves addresses as they are written where no server has TLS', async () => {
   const all = { forClients: written, dialled: written };

@@ -27,9 +27,9 @@ export interface ClientLink {
    * for a relayed client.
    */
   readonly challenge: string | undefined;
-  /** The license that the client was greeted with; undefined before that, and if a stand-by before 0.2.0 relays it. */
+  /** The license that the client was greeted with; undefined before that. */
   shownLicense?: ShownLicense | undefined;
-  /** The client's process; undefined if it has named none, or if a stand-by before 0.8.0 relays it. */
+  /** The client's process; undefined if it has named none. */
   readonly process?: ClientProcess | undefined;
   /** The stand-by that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;

@@ -25,7 +25,7 @@ export const relayFrame = {
  * The body of a `serves` frame. `protocol` is the highest version of the client protocol that the sender understands,
  * or null if the sender serves no sessions.
  */
-export const servesSchema = z.object({ protocol: z.int().min(1).nullable(), bookings: z.boolean().optional() });
+export const servesSchema = z.object({ protocol: z.int().min(1).nullable() });
 
 /**
  * The body of an `open` frame. `remote` is the client's address as the relaying server saw it, and `protocol` is the

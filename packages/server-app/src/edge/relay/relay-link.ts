@@ -58,7 +58,6 @@ export class RelayLink {
   readonly #incoming = new Map<number, Incoming>();
   #lastRelay = 0;
   #announcedServing = false;
-  #knowsBookings = false;
 
   constructor(link: PeerLink, owner: RelayLinkOwner) {
     this.#link = link;
@@ -75,19 +74,18 @@ export class RelayLink {
     if (isServing === this.#announcedServing) return;
     this.#announcedServing = isServing;
     const protocol = isServing ? protocolVersions.max : null;
+    // Without `bookings`, a standby of 1.1.0 would remove the key of a booking from each checkout.
     this.#link.send(encodeRelayJson(relayFrame.serves, 0, { protocol, bookings: true }));
   }
 
   /** Relays a client's message. Returns false if too many bytes are already queued, and the message is dropped. */
   pass(client: ClientLink, message: ClientMessage): boolean {
-    // The relay on which the question came has ended, and an older leader would refuse the answer.
+    // The relay on which the question came has ended, so the leader awaits no answer.
     if (message.t === 'processesEnded' && !this.#outgoing.has(client)) return true;
     const outgoing = this.#outgoing.get(client) ?? this.#open(client);
     if (outgoing === undefined || this.#outbox.waitingBytes(asked(outgoing.relay)) > limits.relays.requestsBytesMax)
       return false;
-    // An older leader has no bookings, and would refuse the key.
-    const known = message.t === 'checkout' && !this.#knowsBookings ? { ...message, booking: undefined } : message;
-    this.#outbox.add(asked(outgoing.relay), encodeRelayText('asked', outgoing.relay, encodeClientMessage(known)));
+    this.#outbox.add(asked(outgoing.relay), encodeRelayText('asked', outgoing.relay, encodeClientMessage(message)));
     return true;
   }
 
@@ -150,7 +148,6 @@ export class RelayLink {
       case relayFrame.serves: {
         const serves = readRelayJson(servesSchema, frame);
         this.protocolMax = serves?.protocol ?? null;
-        this.#knowsBookings = serves?.bookings === true;
         this.#owner.onServes();
         return;
       }

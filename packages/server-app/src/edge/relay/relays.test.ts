@@ -1,7 +1,7 @@
 import { limits } from '@lic/overload';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { makeRelays, type TestRelays, testClient } from './relay.test.fixture.ts';
-import { encodeRelayJson, partBytesMax, relayFrame } from './relay-frames.ts';
+import { partBytesMax } from './relay-frames.ts';
 import type { Relays } from './relays.ts';
 
 type Asked = Parameters<Relays['pass']>[1];
@@ -43,16 +43,11 @@ describe('a relay', () => {
     expect(test.standby.pass({ ...testClient(1), protocol: 99 }, heartbeat)).toBe(false);
   });
 
-  it("passes a booking's key only to a leader that knows bookings", () => {
+  it("passes a booking's key to the leader", () => {
     const booking = 'K'.repeat(22);
     const request = { id: 1, session, seq: 2, awaited: 2, attempt: 1, epoch: 1 };
-    const passed = (): string => {
-      test.standby.pass(testClient(1), { t: 'checkout', ...request, feature: 'cad', count: 1, booking });
-      return new TextDecoder().decode(test.up.sent.at(-1));
-    };
-    expect(passed()).toContain(booking);
-    test.down.send(encodeRelayJson(relayFrame.serves, 0, { protocol: 3 }));
-    expect(passed()).toMatch(/"count":1}$/);
+    test.standby.pass(testClient(1), { t: 'checkout', ...request, feature: 'cad', count: 1, booking });
+    expect(new TextDecoder().decode(test.up.sent.at(-1))).toContain(booking);
   });
 
   it('ends when the client disconnects, which never counts as an orderly end', () => {

@@ -48,7 +48,7 @@ export const ownBehaviour = {
     otherAccess: ["Each server's admin.token file also grants full access."],
     callerDetails: () => ({}),
     unconfirmedUsageError(cause) {
-      const message = `A statement requires a leader running version 0.2.0 or later to confirm the usage record: ${errorMessage(cause)}`;
+      const message = `A statement requires a leader to confirm the usage record: ${errorMessage(cause)}`;
       return new LicError('NO_QUORUM', message, { cause, retryable: true });
     },
   },

@@ -136,7 +136,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
 
   async giveWayTo(peer: RecoveredPeer): Promise<boolean> {
     if (!isSupersededBy(this.#condition(), peer)) return false;
-    // A peer of version 0.5.0 has not asked before. This server then keeps its log, as another instance.
+    // The peer's earlier question may have been lost. Without room, this server keeps its log, as another instance.
     await this.#parts.store.checkRoom?.('copy');
     const why = `An operator recovered ${peer.name}, so this server is archiving its own log and resyncing from ${peer.name}.`;
     // Otherwise it could send its log to the third server, which has just been emptied.

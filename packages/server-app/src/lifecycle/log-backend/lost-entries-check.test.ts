@@ -58,7 +58,7 @@ it('announces its position until the peer has it', async () => {
   expect(await announcements(['PEER_TIMEOUT', 'PEER_UNREACHABLE'])).toBe(3);
 });
 
-it('accepts that a server of 0.9.0 does not know the announcement', async () => {
+it('accepts that a starting server does not know the announcement', async () => {
   expect(await announcements(['METHOD_UNKNOWN'])).toBe(1);
 });
 

@@ -149,7 +149,7 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
       if (this.#announced.get(peer) === position.hash || !peers.isUp(peer)) continue;
       this.#announced.set(peer, position.hash);
       calls.call(peer, 'log.fenced', position, startWaitMsMax).catch((error: unknown) => {
-        // A server that lacks the method has an older version, or is starting and will ask.
+        // A server that lacks the method is starting, and will ask.
         if (!isLicError(error, 'METHOD_UNKNOWN')) this.#announced.delete(peer);
       });
     }
@@ -162,7 +162,7 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
       const answer = await this.#parts.calls.call(peer, 'log.positions', null, startWaitMsMax);
       for (const position of z.array(positionSchema).parse(answer)) this.#add(position);
     } catch (error) {
-      // A server that lacks the method has not read the log yet, or has an older version.
+      // A server that lacks the method has not read the log yet.
       if (!isLicError(error, 'METHOD_UNKNOWN')) {
         questions.delete(peer);
         return;

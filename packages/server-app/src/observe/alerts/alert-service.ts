@@ -1,6 +1,5 @@
-import { isLicError, type PeerId } from '@lic/interfaces';
+import type { PeerId } from '@lic/interfaces';
 import type { Notice, StatusReport } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -127,7 +126,7 @@ export class AlertService extends PeriodicTask {
     const isSure = ({ code, server }: Notice): boolean =>
       quorum || code === 'NO_QUORUM' || (server !== undefined && code !== 'SERVER_LOST');
     this.#registry.observe({
-      present: noticesOf(report).filter((one) => isSure(one) && !ignore.includes(one.code)),
+      present: report.noticeDetails.filter((one) => isSure(one) && !ignore.includes(one.code)),
       isGone: (one) =>
         quorum &&
         !ignore.includes(one.code) &&
@@ -167,9 +166,8 @@ export class AlertService extends PeriodicTask {
         const share = shareSchema.parse(await calls.call(peer, 'alerts.share', entries, waitMs));
         this.#registry.merge(share.entries);
         others.set(peer, share);
-      } catch (error) {
-        // A server of version 0.0.0 sends no alerts.
-        if (isLicError(error, 'METHOD_UNKNOWN')) others.set(peer, { entries: [], canSend: false, sending: [] });
+      } catch {
+        // A server that does not answer can't be the sender.
       }
     };
     await Promise.all(peers.peers().map(ask));

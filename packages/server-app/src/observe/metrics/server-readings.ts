@@ -3,7 +3,6 @@ import { paidCount, stepAt } from '@lic/core/internal';
 import type { ConsensusStatus } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import type { Notice, StatusReport } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { isUsable, LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 
@@ -56,7 +55,7 @@ export async function readServer({
   member,
 }: ReadServer): Promise<ServerReadings> {
   const report = status.isServing ? await reports.brief() : undefined;
-  const notices = report === undefined ? [] : noticesOf(report).filter((one) => !one.acknowledged);
+  const notices = report === undefined ? [] : report.noticeDetails.filter((one) => !one.acknowledged);
   const pools = await inSlices(runtime, collect(ledger.walkPools()));
   const summary = ledger.summary();
   const timelines = LicenseTimelines.of(ledger.license());

@@ -1,6 +1,5 @@
 import { errorMessage } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { NoticeSource } from './acknowledgements.ts';
@@ -39,7 +38,7 @@ export class AcknowledgementSweeper extends PeriodicTask {
     const { reports, ledger, demand, runtime, propose } = this.#parts;
     const report = await reports.brief();
     if (!report.quorum || this.isStopped) return;
-    const matched = new Set(noticesOf(report).flatMap(({ id, acknowledged }) => (acknowledged ? id : [])));
+    const matched = new Set(report.noticeDetails.flatMap(({ id, acknowledged }) => (acknowledged ? id : [])));
     // A server that does not answer reports no notices, whether or not their causes last.
     const silent = report.servers.filter(({ state }) => state === 'unreachable');
     const mayLast = (id: string) =>

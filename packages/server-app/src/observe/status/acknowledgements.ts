@@ -1,7 +1,6 @@
 import { type Acknowledgement, sha256Hex } from '@lic/core';
 import type { Notice, NoticeCode, StatusReport } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
-import { measuredDigits, withStoredText } from '../../cluster/replica/legacy-wording.ts';
+import { measuredDigits, withStoredText } from '../../cluster/replica/stored-wording.ts';
 
 /** Makes reports for their notices. */
 export interface NoticeSource {
@@ -41,7 +40,7 @@ export function withAcknowledgements(notices: Notice[], acknowledgements: readon
 
 /** The notice with this id, or else all with this code. */
 export function findNotice(report: StatusReport, idOrCode: string): readonly Notice[] {
-  const all = noticesOf(report);
+  const all = report.noticeDetails;
   const exact = all.filter(({ id }) => id === idOrCode);
   return exact.length > 0 ? exact : all.filter(({ code }) => code === idOrCode.toUpperCase());
 }

@@ -2,10 +2,7 @@ import { oldestReleaseFor } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 
-/**
- * The notice for servers that hold back a newer ledger version than the active one. Each such server also reports it
- * as its own, because a leader of an older release shows nothing else about the hold.
- */
+/** The notice for servers that hold back a newer ledger version than the active one. */
 export function heldUpgradeNotices(
   activeVersion: number,
   servers: readonly Pick<ServerFacts, 'upgradeHold'>[],

@@ -6,7 +6,6 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
-import { heldUpgradeNotices } from './held-upgrade.ts';
 import { historyFacts, notFollowingNotices } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
@@ -72,13 +71,10 @@ function causeOfQuotedError(trouble: string): Cause<TroubleCode> {
 }
 
 async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
-  const { license, clock, peers, roster, ledger, status } = parts;
+  const { license, clock, peers, roster } = parts;
   const notices = [...(await license.notices()), ...notFollowingNotices(parts)];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
     notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
-  // In other states, this server may not have applied the entry that activated the current version.
-  if (['standby', 'in-control'].includes(status.view().state))
-    notices.push(...heldUpgradeNotices(ledger.summary().ledgerVersion, [versionFacts(parts)]));
   return [...notices, ...refusalNotices(peers.refusals(), roster, peers)];
 }

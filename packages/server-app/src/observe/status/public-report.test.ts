@@ -6,7 +6,7 @@ import { publicReport } from './public-report.ts';
 const grant = { id: 'g1', feature: 'compare', count: 2, user: 'ann', host: 'ws-1' };
 const reservation = { by: 'user', name: 'zoe', count: 4 };
 const reportWith = (fields: object) =>
-  ({ servers: [], pools: [], grants: [], notices: [], ...fields }) as unknown as StatusReport;
+  ({ servers: [], pools: [], grants: [], notices: [], noticeDetails: [], ...fields }) as unknown as StatusReport;
 const reportOf = (...notices: readonly Notice[]) =>
   publicReport(reportWith({ notices: notices.map(noticeLine), noticeDetails: notices }), true);
 
@@ -33,7 +33,7 @@ it('leaves out every field that is not declared, except numbers and booleans', (
   );
 });
 
-it('masks a notice unless its code is public, also one of a newer or the oldest server', () => {
+it('masks a notice unless its code is public, also one of a newer or the unmatched server', () => {
   const named = { about: 'ann', advice: 'Ask ann.', feature: 'ann' };
   const hidden = noticeAt('primary', notice('WRONG_SECRETS', 'By ann.', named));
   const shown = notice('POOL_FULL', 'It is full.', { about: 'cad', feature: 'cad' });
@@ -43,16 +43,16 @@ it('masks a notice unless its code is public, also one of a newer or the oldest 
     { id: 'OF_A_NEWER_SERVER@primary', severity: 'warning' },
     shown,
   ]);
-  const oldest = publicReport(reportWith({ notices: ['A sentence about ann.'] }), true);
-  expect(oldest.notices).toHaveLength(1);
-  expect(JSON.stringify([report, oldest])).not.toMatch(/\bann\b/);
+  const unmatched = publicReport(reportWith({ notices: ['A sentence about ann.'] }), true);
+  expect(unmatched.notices).toHaveLength(1);
+  expect(JSON.stringify([report, unmatched])).not.toMatch(/\bann\b/);
 });
 
 it('shows masked notices of one code once, as acknowledged only if all of them are', () => {
   const [first, second] = ['a', 'b'].map((about) => notice('WRONG_SECRETS', about, { about })) as [Notice, Notice];
   const acknowledged = { at: 'noon', by: 'olga', note: 'Known.' };
   const acknowledgementsOf = (...notices: Notice[]) =>
-    reportOf(...notices).noticeDetails?.map((one) => one.acknowledged);
+    reportOf(...notices).noticeDetails.map((one) => one.acknowledged);
   expect(reportOf(first, second).notices).toHaveLength(1);
   expect(acknowledgementsOf({ ...first, acknowledged }, second)).toEqual([undefined]);
   expect(acknowledgementsOf(first, { ...second, acknowledged })).toEqual([undefined]);

@@ -1,5 +1,5 @@
-import type { Notice, StatusReport } from '@lic/protocol';
-import { noticeFromSentence, noticeLine, publicNotice } from '@lic/protocol/internal';
+import { type Notice, notice, type StatusReport } from '@lic/protocol';
+import { noticeLine, publicNotice } from '@lic/protocol/internal';
 import { type PublicFields, personalName, publicPart } from './public-fields.ts';
 
 /** A grant has no session, since that is what `lic remove` takes. */
@@ -64,11 +64,11 @@ export function publicReport(report: StatusReport, areNamesPublic: boolean): Sta
 }
 
 function publicNotices({ notices, noticeDetails }: StatusReport): Pick<StatusReport, 'notices' | 'noticeDetails'> {
-  const byLine = new Map(noticeDetails?.map((one) => [noticeLine(one), one]));
-  const lines = notices.map((line) => noticeLine(publicNotice(byLine.get(line) ?? noticeFromSentence(line))));
+  const byLine = new Map(noticeDetails.map((one) => [noticeLine(one), one]));
+  const lines = notices.map((line) => noticeLine(publicNotice(byLine.get(line) ?? notice('OTHER', line))));
   return {
     notices: [...new Set(lines)],
-    ...(noticeDetails && { noticeDetails: distinct(noticeDetails.map(publicNotice)) }),
+    noticeDetails: distinct(noticeDetails.map(publicNotice)),
   };
 }
 

@@ -12,7 +12,7 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
   // A server that still reads the log compares its file with an earlier license.
   const own = noticeDetails
     .filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce)
-    // The report has one such notice for all servers.
+    // A server of 1.1.0 also reports this notice as its own, but the report has one for all servers.
     .filter(({ code }) => code !== 'UPGRADE_HELD');
   const notices: Notice[] = [];
   if (closed.length > 0) notices.push(unreachableNotice(server));

@@ -273,7 +273,7 @@ describe('when the logs differ', () => {
 
   it('different states are reported only if no other history explains them', async () => {
     const codesBeside = async (facts: ServerFacts) =>
-      (await reportIn({ facts: { ...ashAndBirch, [cedar]: facts } })).noticeDetails?.map(({ code }) => code);
+      (await reportIn({ facts: { ...ashAndBirch, [cedar]: facts } })).noticeDetails.map(({ code }) => code);
     expect(await codesBeside(refusing)).not.toContain('STATE_DIFFERS');
     expect(await codesBeside(factsIn('standby', { stateHash: 'bb' }))).toContain('STATE_DIFFERS');
   });

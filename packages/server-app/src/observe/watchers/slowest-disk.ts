@@ -44,7 +44,7 @@ export class SlowestDisk extends PeriodicTask {
     const writeMs = this.#disk.meanWriteMs;
     if (writeMs === undefined || writeMs <= timing.roundMs) return everyMs;
     this.#note(peers.self, writeMs);
-    // A peer that misses this report gets the next one, and an older peer does not know the call.
+    // A peer that misses this report gets the next one.
     for (const peer of peers.peers()) void calls.call(peer, 'disk.slow', { writeMs }, everyMs).catch(() => {});
     return everyMs;
   }

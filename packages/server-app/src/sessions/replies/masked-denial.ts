@@ -5,7 +5,7 @@ import {
   withMaskedHoldersAdvice,
   withMaskedLimitSubject,
   withMaskedRuleSubject,
-} from '../../cluster/replica/legacy-wording.ts';
+} from '../../cluster/replica/stored-wording.ts';
 import { masked } from './masked.ts';
 
 /** The names that a client has claimed. Nothing proves them, so they reveal no other name. */

@@ -1,7 +1,7 @@
 import type { Denial } from '@lic/core';
 import { type Shortage, storedExplanation } from '@lic/core/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
-import { withWait } from '../../cluster/replica/legacy-wording.ts';
+import { withWait } from '../../cluster/replica/stored-wording.ts';
 import type { ClientActivity } from '../holds/client-activity.ts';
 import type { HoldTimers } from '../holds/hold-timers.ts';
 import { shortageOf } from '../requests/seat-request.ts';

@@ -35,6 +35,7 @@ const report = {
   grants: [],
   grantsCut: false,
   notices: [],
+  noticeDetails: [],
 };
 
 /** The seat `a` is lost and reclaimed. The client's new checkout is named `again`. */

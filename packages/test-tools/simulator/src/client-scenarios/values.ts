@@ -48,6 +48,7 @@ async function welcome(rank: number, term: number, changes: Partial<WelcomeMessa
   const { name, identity } = servers[rank - 1]!;
   const fields: Omit<WelcomeMessage, 'signature'> = {
     t: 'welcome',
+    challenge: 'c'.repeat(43),
     protocol: 3,
     nonce: setup.nonce,
     server: { key: identity.publicKey, name, rank },
@@ -80,7 +81,6 @@ export const welcomes = {
   isolated1: await welcome(1, 1, { state: 'isolated', control: null }),
   bookings1: await welcome(1, 1, { bookings: true }),
   crowded1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000 } }),
-  // Hosted servers of 0.7.0 announce this wait.
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
   busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, returnOverMs: 600_000 } }),
   spread1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000, spreadOverMs: 1_800_000 } }),

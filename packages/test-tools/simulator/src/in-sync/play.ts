@@ -1,7 +1,7 @@
 import { defaultSettings, timingProfiles } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
-import { noticesOf, noticeText } from '@lic/protocol/internal';
+import { noticeText } from '@lic/protocol/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { Violation } from '../checks/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -148,7 +148,7 @@ class InSyncRun {
     const asked = this.#random.pick(this.#cluster.servers);
     await this.#cluster.until('the end of a pause', () => !asked.runtime.isPaused);
     const report = await this.#cluster.status(asked);
-    const verdict = { isInSync: report.quorum && !report.degraded, notices: noticesOf(report) };
+    const verdict = { isInSync: report.quorum && !report.degraded, notices: report.noticeDetails };
     this.trace.add('status', `${verdict.isInSync ? 'In sync' : 'not in sync'}, says ${asked.name}`);
     for (const notice of verdict.notices) this.trace.add('status', `${notice.code} ${noticeText(notice)}`);
     return verdict;

@@ -87,7 +87,7 @@ it('sends no alert for a quick restart, and lets a server without a quorum send 
 
 it('retries a failing receiver with backoff, reports it, and leaves the alert to the next leader', async () => {
   const { cluster, receiver, newAlerts, transfer } = await alerting(ending, { ignore: ['ALERTS_FAILING'] });
-  const codes = async () => (await cluster.status(cluster.server(2))).noticeDetails?.map(({ code }) => code);
+  const codes = async () => (await cluster.status(cluster.server(2))).noticeDetails.map(({ code }) => code);
   receiver.isDown = true;
   await cluster.run(30_000);
   expect(receiver.attempts).toBe(5);

@@ -42,7 +42,7 @@ it('a backup has the ledger as of its start, whatever is granted and returned me
   expect([...ledger.grants()].map(({ id }) => id)).toEqual([before.id]);
 });
 
-it('a backup has the ledger version in force only for a reader that says it knows it', async () => {
+it('a backup has the active ledger version, and is refused to a reader that does not support it', async () => {
   const cluster = await Cluster.start();
   const link = await cluster.link(cluster.server(3));
   const versionFor = async (fields: object): Promise<number> => {
@@ -54,8 +54,13 @@ it('a backup has the ledger version in force only for a reader that says it know
     return ledger.summary().ledgerVersion;
   };
   await cluster.run(1_000);
-  expect(await versionFor({})).toBe(8);
+  expect(await versionFor({})).toBe(ledgerVersions.max);
   expect(await versionFor({ ledgerVersionMax: ledgerVersions.max })).toBe(ledgerVersions.max);
+  const older = { verb: 'backup', ledgerVersionMax: ledgerVersions.max - 1 } as const;
+  expect(await link.admin(cluster.server(3).adminToken, older)).toMatchObject({
+    code: 'ADMIN_FAILED',
+    details: { reason: 'READER_TOO_OLD' },
+  });
 });
 
 it('at most two backups are read at a time, and a stalled one is dropped', { tags: 'slow' }, async () => {

@@ -2,7 +2,6 @@ import { encodeCommand } from '@lic/core/internal';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -38,7 +37,7 @@ async function start(prepare: (server: ClusterServer) => void = () => {}) {
   const ask = async (request: AdminRequest) => (await cluster.link(asked)).admin(asked.adminToken, request);
   const inDesign = (user: string) => asked.server.inspect().ledger.groupsOf(user).includes('design');
   const notices = async () =>
-    noticesOf(await cluster.status(asked)).flatMap(({ code }) => (/^DIR/.test(code) ? code : []));
+    (await cluster.status(asked)).noticeDetails.flatMap(({ code }) => (/^DIR/.test(code) ? code : []));
   return { cluster, directory, ask, inDesign, notices };
 }
 

@@ -1,5 +1,4 @@
 import { ledgerVersions } from '@lic/core/internal';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -151,7 +150,7 @@ it.for(['own', 'shared'] as const)('a new triad starts at the newest version des
   expect(versionsIn(cluster)).toEqual([newest, newest, newest]);
   const report = await cluster.status(leader);
   expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, true, true]);
-  expect(noticesOf(report), 'no newer version is held back').toEqual([]);
+  expect(report.noticeDetails, 'no newer version is held back').toEqual([]);
 });
 
 it.for([1, 2])(
@@ -179,7 +178,7 @@ describe('the status of a held upgrade', () => {
     expect(report).toMatchObject({ degraded: false, ledgerVersion: 14, oldestRelease: '1.1.0' });
     expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, undefined, true]);
     const text = expect.stringMatching(/from ledger version 14 to 15 is on hold.* rolled back to lic 1\.1\.0/);
-    expect(noticesOf(report)).toMatchObject([{ id: 'UPGRADE_HELD', severity: 'info', text }]);
+    expect(report.noticeDetails).toMatchObject([{ id: 'UPGRADE_HELD', severity: 'info', text }]);
     expect(report.notices).toEqual([text]);
   });
 
@@ -189,7 +188,7 @@ describe('the status of a held upgrade', () => {
     await cluster.run(3_000);
     const report = await cluster.status(cluster.server(3));
     expect([report.oldestRelease, report.servers[2]?.holdsUpgrade]).toEqual([undefined, true]);
-    expect(noticesOf(report).map(({ code }) => code)).not.toContain('UPGRADE_HELD');
+    expect(report.noticeDetails.map(({ code }) => code)).not.toContain('UPGRADE_HELD');
   });
 });
 

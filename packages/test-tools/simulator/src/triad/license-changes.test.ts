@@ -185,12 +185,12 @@ describe('a customer who loads a license by a key of their own', async () => {
     expect(grants()).toHaveLength(1);
   });
 
-  // A scripted session verifies nothing after its welcome, like clients before 0.2.0.
+  // A scripted session verifies nothing after its welcome.
   it.each([
     ['directly', 1],
     ['through a stand-by', 2],
   ])(
-    'gets no seat for an older client that is connected %s, which keeps what it holds',
+    'gets no seat for a client that checks no grants and is connected %s, which keeps what it holds',
     { tags: 'slow' },
     async (_, rank) => {
       const { cluster, selfSigned, grants } = await start();
@@ -228,7 +228,7 @@ describe('a customer who loads a license by a key of their own', async () => {
     },
   );
 
-  it('gets no seat for a client before 0.2.0 that waits in the queue', { tags: 'slow' }, async () => {
+  it('gets no seat for a client that checks no grants and waits in the queue', { tags: 'slow' }, async () => {
     const { cluster, selfSigned, grants } = await start();
     await (await cluster.session(cluster.server(1))).hold();
     const waiting = await cluster.session(cluster.server(1));

@@ -1,4 +1,3 @@
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -165,7 +164,7 @@ describe('a command that sets a log aside', () => {
     expect(await rollbacks.admin({ verb: 'repair', server: good.name })).toMatchObject({ t: 'adminAnswer' });
     nearlyFill(good);
     await cluster.run(3_000);
-    expect(noticesOf(await cluster.status(good))).toContainEqual(expect.objectContaining({ code: 'DISK_FULL' }));
+    expect((await cluster.status(good)).noticeDetails).toContainEqual(expect.objectContaining({ code: 'DISK_FULL' }));
     expect(await copiesOf(good)).toEqual([]);
     good.disk.isFull = false;
     await rollbacks.expectInSync(0);

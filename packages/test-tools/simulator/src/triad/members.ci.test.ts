@@ -1,4 +1,3 @@
-import { noticesOf } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -318,7 +317,7 @@ describe('a server that is replaced', () => {
 
 describe('a triad that has replaced a server', () => {
   const refusalsIn = async (cluster: Cluster) =>
-    noticesOf(await cluster.status(await cluster.leader())).filter(({ code }) => code === 'LINK_REFUSED');
+    (await cluster.status(await cluster.leader())).noticeDetails.filter(({ code }) => code === 'LINK_REFUSED');
 
   it('does not warn of the replaced server, although that still dials', async () => {
     const cluster = await Cluster.start();

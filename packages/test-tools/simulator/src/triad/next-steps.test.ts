@@ -1,7 +1,6 @@
 // The advice after the loss of a site, on three servers. The first two are in site A, and the third is in site B.
 import { hourMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
@@ -18,8 +17,8 @@ import {
 
 const siteA = ['primary', 'secondary-1'];
 const statusOn = (cluster: Cluster, rank: number) => cluster.status(cluster.server(rank));
-const codesOf = (report: StatusReport) => noticesOf(report).map(({ code }) => code);
-const adviceIn = (report: StatusReport) => [...new Set(noticesOf(report).map(({ advice }) => advice))];
+const codesOf = (report: StatusReport) => report.noticeDetails.map(({ code }) => code);
+const adviceIn = (report: StatusReport) => [...new Set(report.noticeDetails.map(({ advice }) => advice))];
 const stepsOf = ({ nextSteps = [] }: Pick<StatusReport, 'nextSteps'>) =>
   nextSteps.map(({ action, server, command }) => command ?? `${action} ${server}`);
 
@@ -94,7 +93,7 @@ it('the wait of an instance that has yielded is announced, and then has an end',
     await cluster.run(3_000);
   }
   const report = await statusOn(cluster, 3);
-  expect(noticesOf(report)).toMatchObject([
+  expect(report.noticeDetails).toMatchObject([
     {
       code: 'CHECKOUTS_CLOSED',
       text: expect.stringMatching(/^Checkouts of all features are suspended.* allowed in 2\d h/),
@@ -137,7 +136,7 @@ it('the status counts the features that have opened after a recovery', { tags: '
   // The old servers yield, and their wait is not that of the recovered server.
   await startStale(cluster);
   await cluster.run(3_000);
-  const closed = noticesOf(await statusOn(cluster, 3)).find(({ code }) => code === 'CHECKOUTS_CLOSED');
+  const closed = (await statusOn(cluster, 3)).noticeDetails.find(({ code }) => code === 'CHECKOUTS_CLOSED');
   expect(closed?.advice).toMatch(/^No action is needed/);
 });
 

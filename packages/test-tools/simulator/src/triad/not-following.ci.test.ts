@@ -1,4 +1,3 @@
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import type { Cluster, ClusterOptions } from '../cluster/cluster.ts';
 import { degradedBy, inSync, isReady, triad, verdict } from './in-sync.test.fixture.ts';
@@ -32,7 +31,9 @@ describe('a server that drops the appends of two servers from copies without a h
       expect(await verdict(cluster)).toEqual(
         degradedBy(/^NOT_FOLLOWING secondary-2: This server is rejecting log entries from /),
       );
-      expect(noticesOf(await cluster.status(good))).toMatchObject([{ code: 'NOT_FOLLOWING', severity: 'critical' }]);
+      expect((await cluster.status(good)).noticeDetails).toMatchObject([
+        { code: 'NOT_FOLLOWING', severity: 'critical' },
+      ]);
       expect([good.state, await isReady(cluster, good)]).toEqual(['fenced', false]);
       good.kill();
       await cluster.during(good.start());

@@ -2,7 +2,6 @@ import { frozenWaitVersion } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
 import { minuteMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -83,7 +82,7 @@ describe('the wait before checkouts open', () => {
   it('differs by feature, continues after restarts, and is shown in a notice', { tags: 'guarantee' }, async () => {
     const cluster = await afterRecovery();
     const noticeText = async () =>
-      noticesOf(await cluster.status(cluster.server(3))).find(({ code }) => code === 'CHECKOUTS_CLOSED')?.text;
+      (await cluster.status(cluster.server(3))).noticeDetails.find(({ code }) => code === 'CHECKOUTS_CLOSED')?.text;
     expect(await noticeText()).toMatch(/after a recovery.* in 1\d s: merge; in 6 min: all other features/);
     expect(await checkout(cluster, 'merge')).toBe('NOT_OPEN_YET');
     await cluster.run(12_000);

@@ -1,4 +1,3 @@
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -21,7 +20,7 @@ function refuse(cluster: Cluster, ...servers: readonly ClusterServer[]): () => v
 }
 
 const noticeIds = async (cluster: Cluster): Promise<readonly string[]> =>
-  noticesOf(await cluster.status(await cluster.leader())).map(({ id }) => id);
+  (await cluster.status(await cluster.leader())).noticeDetails.map(({ id }) => id);
 
 describe('a server whose certificate a proxy refuses', () => {
   it('does not take control back, and has a notice, until the proxy trusts it', { tags: 'slow' }, async () => {

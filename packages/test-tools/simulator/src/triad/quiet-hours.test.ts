@@ -15,7 +15,7 @@ describe('after a long time without any request', { tags: 'slow' }, () => {
     await cluster.run(2_000);
     const report = await cluster.status(leader);
     expect(Math.abs(Date.parse(report.licenseTime ?? '') - leader.runtime.now())).toBeLessThan(5_000);
-    expect(report.noticeDetails?.map(({ code }) => code)).not.toContain('TIME_LEAP');
+    expect(report.noticeDetails.map(({ code }) => code)).not.toContain('TIME_LEAP');
   });
 
   it('a server that has not found the leader since its start does not report the time of its snapshot', async () => {

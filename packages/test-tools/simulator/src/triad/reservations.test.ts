@@ -26,7 +26,7 @@ it('serves the first reservation after an add-on has expired, once all servers a
   const ann = cluster.client({ user: 'ann' });
   const bob = cluster.client({ user: 'bob' });
   const noticeText = async () =>
-    (await cluster.during(bob.status())).noticeDetails?.find(({ code }) => code === 'OVER_RESERVED')?.text;
+    (await cluster.during(bob.status())).noticeDetails.find(({ code }) => code === 'OVER_RESERVED')?.text;
   expect(await apply()).toMatchObject({ result: { remarks: [] } });
   expect(await noticeText()).toBeUndefined();
 

@@ -1,7 +1,6 @@
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
@@ -34,8 +33,7 @@ async function expectOneTriad(cluster: Cluster): Promise<void> {
   await cluster.run(quietMs + 5_000);
   for (const server of cluster.servers) {
     expect(await cluster.status(server)).toMatchObject({ degraded: false, open: true, noticeDetails: [] });
-    // Earlier versions can read the record again.
-    expect(Buffer.from(server.disk.read('owner.rec')).toString()).toContain('"format":1');
+    expect(Buffer.from(server.disk.read('owner.rec')).toString()).not.toContain('rejoining');
   }
   expect(Object.values(await answers(cluster))).toEqual(['granted']);
 }
@@ -286,7 +284,7 @@ describe('the preview', () => {
 
 describe('the advice', () => {
   const adviceOf = async (cluster: Cluster, rank: number) => {
-    const notices = noticesOf(await cluster.status(cluster.server(rank)));
+    const notices = (await cluster.status(cluster.server(rank))).noticeDetails;
     const concerned = ['OTHER_INSTANCE', 'SERVER_LOST', 'LINK_REFUSED', 'NO_QUORUM'];
     return notices.filter(({ code }) => concerned.includes(code)).map(({ advice }) => advice);
   };

@@ -3,7 +3,6 @@ import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@lic/core';
 import { createLedger } from '@lic/core/internal';
 import type { Notice } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { restoreDataFolder } from '@lic/server-app/internal';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
@@ -128,7 +127,7 @@ export async function answers(cluster: Cluster): Promise<Record<number, string>>
 
 /** The notices about other instances in the report of a server. */
 export async function rivalNotices(cluster: Cluster, server: ClusterServer): Promise<readonly Notice[]> {
-  return noticesOf(await cluster.status(server)).filter(({ code }) => code === 'OTHER_INSTANCE');
+  return (await cluster.status(server)).noticeDetails.filter(({ code }) => code === 'OTHER_INSTANCE');
 }
 
 async function usageLinesOf(server: ClusterServer): Promise<readonly string[]> {

@@ -1,6 +1,5 @@
 import { type Client, createClient } from '@lic/client';
 import { hourMs } from '@lic/interfaces/internal';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { vendor } from '../cluster/cluster-license.ts';
@@ -91,7 +90,7 @@ describe('nothing is stopped or recorded', () => {
     for (let attempt = 0; attempt < 20; attempt++) await impersonate(cluster, cluster.server(2), first);
     await cluster.run(1_000);
     expect(await answers(cluster)).toEqual({ 1: 'granted' });
-    expect(noticesOf(await cluster.status(first))).toMatchObject([
+    expect((await cluster.status(first)).noticeDetails).toMatchObject([
       { code: 'LINK_REFUSED', severity: 'warning', text: expect.stringContaining('failed to authenticate') },
     ]);
     expect(await incidents(first)).toEqual([]);

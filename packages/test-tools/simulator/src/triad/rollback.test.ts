@@ -1,7 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
 import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -30,7 +29,7 @@ async function copied(options: ClusterOptions = {}) {
 /** The texts of the `ROLLED_BACK` notices after a short wait. */
 async function noticed(cluster: Cluster): Promise<string> {
   await cluster.run(4_000);
-  const notices = noticesOf(await cluster.status(await cluster.leader()));
+  const notices = (await cluster.status(await cluster.leader())).noticeDetails;
   return notices.flatMap(({ code, text }) => (code === 'ROLLED_BACK' ? [text] : [])).join();
 }
 

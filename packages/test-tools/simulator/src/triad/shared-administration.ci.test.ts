@@ -1,6 +1,5 @@
 import { acknowledgementsVersion, adminKeyOf } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import { describeActions, verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
@@ -19,7 +18,7 @@ async function triad(options: ClusterOptions = {}, prepare = (_cluster: Cluster)
     return (await cluster.link(leader)).admin(secret ?? leader.adminToken, request);
   };
   const find = async (code: string) =>
-    noticesOf(await cluster.status(await cluster.leader())).find((one) => one.code === code);
+    (await cluster.status(await cluster.leader())).noticeDetails.find((one) => one.code === code);
   const actions = async () => {
     const answer = await ask({ verb: 'usage' });
     const records = verbResults.usage.parse('result' in answer && answer.result).lines.map((line) => JSON.parse(line));
@@ -37,7 +36,7 @@ it('an operator acknowledges a notice for everybody, through a failover and a lo
 
   (await cluster.leader()).kill();
   const link = await cluster.link(await cluster.leader());
-  const forEverybody = noticesOf(await link.status()).find(({ code }) => code === 'FEATURE_ENDED');
+  const forEverybody = (await link.status()).noticeDetails.find(({ code }) => code === 'FEATURE_ENDED');
   expect(forEverybody?.acknowledged).toEqual({ at: expect.any(String) });
   for (const server of cluster.servers) if (server.state !== 'down') server.kill();
   await cluster.startAll();

@@ -1,6 +1,5 @@
 import { errorCode } from '@lic/interfaces';
 import { hourMs } from '@lic/interfaces/internal';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -26,7 +25,7 @@ function checkout(cluster: Cluster): Promise<string> {
 }
 
 async function adviceOf(cluster: Cluster): Promise<Record<string, string>> {
-  const notices = noticesOf(await cluster.status(cluster.server(1)));
+  const notices = (await cluster.status(cluster.server(1))).noticeDetails;
   return Object.fromEntries(notices.map(({ id, text, advice }) => [id, `${text} ${advice}`]));
 }
 

@@ -11,6 +11,6 @@ it('lets no report wait an election timeout for a stand-by that is known to be l
   await cluster.run(3 * wan.electionTimeoutMaxMs);
   const beganMs = cluster.world.nowMs;
   const report = await cluster.status(leader);
-  expect(report.noticeDetails?.map(({ code }) => code)).toContain('SERVER_LOST');
+  expect(report.noticeDetails.map(({ code }) => code)).toContain('SERVER_LOST');
   expect(cluster.world.nowMs - beganMs).toBeLessThan(wan.electionTimeoutMaxMs);
 });

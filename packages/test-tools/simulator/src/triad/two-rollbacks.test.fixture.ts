@@ -1,5 +1,4 @@
 import type { AdminRequest, Notice } from '@lic/protocol';
-import { noticesOf } from '@lic/protocol/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { expect } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -134,7 +133,7 @@ export class TwoRollbacks {
   /** The critical notices. */
   async critical(): Promise<readonly Notice[]> {
     const report = await this.cluster.status(this.cluster.leaders()[0] ?? this.good);
-    return noticesOf(report).filter(({ severity }) => severity === 'critical');
+    return report.noticeDetails.filter(({ severity }) => severity === 'critical');
   }
 
   /** Waits until all three servers vote and have the same state, with this many borrowed seats. */

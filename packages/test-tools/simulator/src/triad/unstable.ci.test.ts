@@ -1,5 +1,4 @@
 import { timingProfiles } from '@lic/core/internal';
-import { noticesOf } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
@@ -40,7 +39,7 @@ async function repeat(cluster: Cluster, fault: Fault, times: number): Promise<vo
 }
 
 async function textsAt(cluster: Cluster, server: ClusterServer): Promise<readonly string[]> {
-  const notices = noticesOf(await cluster.status(server));
+  const notices = (await cluster.status(server)).noticeDetails;
   return notices.flatMap(({ code, text }) => (code === 'FREQUENT_ELECTIONS' ? text : []));
 }
 
@@ -110,7 +109,7 @@ it('rolling restarts, with their failbacks, raise no notice', async () => {
 
 describe('long round trips with the profile wan', () => {
   const codesAndAdvice = async (cluster: Cluster) => {
-    const notices = noticesOf(await cluster.status(await cluster.leader()));
+    const notices = (await cluster.status(await cluster.leader())).noticeDetails;
     return { codes: new Set(notices.map(({ code }) => code)), advice: notices.map(({ advice }) => advice).join() };
   };
 

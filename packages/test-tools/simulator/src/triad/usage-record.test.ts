@@ -1,5 +1,4 @@
 import { checkUsage, type UsageLine } from '@lic/core';
-import { noticesOf } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -233,7 +232,7 @@ async function damage(server: ClusterServer, choose: (text: string) => number, m
 
 const asideOf = (server: ClusterServer) => usageFilesOf(server, (name) => name.startsWith('aside-'));
 const noticesAt = async (cluster: Cluster, server: ClusterServer) =>
-  noticesOf(await cluster.status(server)).map(({ code }) => code);
+  (await cluster.status(server)).noticeDetails.map(({ code }) => code);
 
 describe('a damaged usage file', () => {
   it('is copied and reported at the start, and resynced, whichever byte it is', { tags: 'guarantee' }, async () => {

@@ -64,7 +64,7 @@ export async function readAdmins(
 
 type LedgerViews = Pick<Ledger, 'administrators' | 'personalKeys' | 'formerPersonalKeys' | 'requiresPersonalKeys'>;
 
-/** Undefined if a backup in the form of 0.7.0 has the whole ledger. */
+/** The ledger version that the customer's personal keys need; undefined without any. */
 function versionNeededBy(ledger: LedgerViews): number | undefined {
   const hasKeys = [ledger.personalKeys?.(), ledger.formerPersonalKeys?.()].some((keys = []) => keys.length > 0);
   return hasKeys || ledger.requiresPersonalKeys?.() === true ? personalKeysVersion : undefined;

@@ -6,7 +6,7 @@ import {
   withMaskedLimitSubject,
   withMaskedRuleSubject,
   withWait,
-} from './legacy-wording.ts';
+} from './stored-wording.ts';
 
 const mask = (name: string, by: string | undefined) => `<${by}:${name}>`;
 

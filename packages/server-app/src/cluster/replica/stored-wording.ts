@@ -40,7 +40,7 @@ export function withWait(message: string, wait: string): string {
 }
 
 /**
- * A notice with the text that earlier releases gave it. The ledger stores a hash of that text with an acknowledgement,
+ * A notice with its original wording. The ledger stores a hash of that text with an acknowledgement,
  * and the usage record quotes it.
  */
 export function withStoredText(notice: Notice): Notice {
