@@ -85,7 +85,7 @@ test('the comparison tells breaking changes from compatible ones', () =>
   inTemporaryDirectory(async (directory) => {
     const declarations = changes.map(([text]) => text);
     const before = writeTree(join(directory, 'before'), { index: declarations });
-    write(join(before, 'docs/sample.md'), `\`${declarations.join(' ')}\``);
+    write(join(before, 'docs', 'sample.md'), `\`${declarations.join(' ')}\``);
     const after = writeTree(join(directory, 'after'), { index: changes.map(([, text]) => text) });
     expect(breakingChanges(before, after)).toEqual(changes.flatMap(([, , ...found]) => found).sort());
   }));
@@ -101,8 +101,8 @@ test('only what the docs show counts, with the types that it refers to', () =>
       shown: ['const a = 1'],
       unshown: ['const b = 1'],
     });
-    write(join(before, 'docs/guides/sample.md'), '`inManual`, `take()`, `@lic/sample/shown` and inProse');
-    write(join(before, 'packages/sample/README.md'), '```js\ninReadme;\n```');
+    write(join(before, 'docs', 'guides', 'sample.md'), '`inManual`, `take()`, `@lic/sample/shown` and inProse');
+    write(join(before, 'packages', 'sample', 'README.md'), '```js\ninReadme;\n```');
     write(join(before, 'examples/one/main.ts'), "import { inExample } from '@lic/sample';\nconst hidden = 1;");
     const after = writeTree(join(directory, 'after'), { index: ['const take = () => ({})'] });
     expect(breakingChanges(before, after)).toEqual([
