@@ -109,7 +109,6 @@ export {
 } from './license/license.ts';
 export { combineLicenses, licenseSetHash, licensesInForce } from './license/license-set.ts';
 export { type LicenseSummary, summarizeLicenses } from './license/license-summary.ts';
-export { refusalByReleases } from './license/newer-terms.ts';
 export { featureNames, unpackFeatures } from './license/packages.ts';
 export { periodEndMs, periodStartMs } from './license/period.ts';
 export { type HostFactKind, hostFactHashes, isSameHost, reducedHostId } from './license/servers/host-binding.ts';

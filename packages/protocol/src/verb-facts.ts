@@ -93,7 +93,7 @@ export const reloadPreview = () =>
     lostRuleCount: z.int().optional(),
   });
 
-/** A change of licenses, judged by the seats of each feature from now on. Servers before 0.2.0 don't send it. */
+/** A change of licenses, judged by the seats of each feature from now on. */
 export const timelineChange = () =>
   z.object({
     timelines: z
@@ -102,7 +102,7 @@ export const timelineChange = () =>
           ...pool(),
           before: z.string(),
           after: z.string(),
-          hasDates: z.boolean().optional().describe('whether either text has a date'),
+          hasDates: z.boolean().describe('whether either text has a date'),
         }),
       )
       .describe('the pools whose seats change on any day, as text; at most 1000'),
@@ -130,8 +130,7 @@ export const licenseChange = () =>
     ...timelineChange().partial().shape,
   });
 
-export const revision = () =>
-  z.string().optional().describe('identifies the active policy after the request, or is `none`');
+export const revision = () => z.string().describe('identifies the active policy after the request, or is `none`');
 
 export const policyPreview = () =>
   z.object({
@@ -148,33 +147,26 @@ export const policyPreview = () =>
           leaves: texts(),
         }),
       )
-      .optional()
       .describe('who joins and leaves each group'),
-    prices: z.object({ added: texts(), removed: texts() }).optional(),
+    prices: z.object({ added: texts(), removed: texts() }),
     directoryGroups: z
       .object({ added: texts(), removed: texts() })
-      .optional()
       .describe('groups that start or stop referring to a directory group'),
     matching: z
       .object({ added: z.array(z.string()), removed: z.array(z.string()) })
-      .optional()
       .describe('changes of `ignoreCase`, `patterns` and `domains`'),
-    reordered: texts().optional().describe('for each feature, the reservations that are served in a new order'),
+    reordered: texts().describe('for each feature, the reservations that are served in a new order'),
     revision: revision(),
     denied: z
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
       .describe('current holders and waiting users who would be denied'),
     deniedCount: z.int(),
-    cautions: z
-      .array(z.string())
-      .optional()
-      .describe('sentences about rules that may end checkouts that `denied` does not list'),
+    cautions: z.array(z.string()).describe('sentences about rules that may end checkouts that `denied` does not list'),
     remarks: z
       .array(z.object({ line: z.int(), message: z.string(), cause: causeSchema.optional() }))
       .describe('rules that have no effect'),
     warnings: z
       .array(z.object({ line: z.int(), message: z.string() }))
-      .optional()
       .describe('lines that may not do what was intended'),
     lines: lines(),
   });

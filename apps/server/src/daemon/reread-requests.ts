@@ -75,7 +75,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
   }
   await rm(request, { force: true });
   throw noServer(
-    `responded within ${rereadMsMax / 1_000} s. The server is not running, can't write to that directory, or is an older version that requires SIGHUP.`,
+    `responded within ${rereadMsMax / 1_000} s. The server is not running, or can't write to that directory.`,
   );
 }
 

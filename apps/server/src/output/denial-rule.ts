@@ -1,6 +1,6 @@
 import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
-import { readLicenseRule, type StoredTerm } from './legacy-wording.ts';
+import { readLicenseRule, type StoredTerm } from './stored-wording.ts';
 
 /** What was denied, and what its license counts. */
 interface Subject {

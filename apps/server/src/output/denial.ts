@@ -1,9 +1,9 @@
 import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
 import { denialRuleLine } from './denial-rule.ts';
-import { countsUnits, splitQueueAdvice } from './legacy-wording.ts';
 import { plain } from './print.ts';
 import { spanText } from './readable.ts';
+import { countsUnits, splitQueueAdvice } from './stored-wording.ts';
 
 type DenialFacts = Pick<WireDenial, 'rule' | 'holders' | 'earliestMs' | 'queued'> & {
   readonly code?: string;

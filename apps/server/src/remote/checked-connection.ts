@@ -10,8 +10,8 @@ const supportedBoots = new Set<string>();
 const backupVerbs: ReadonlySet<AdminRequest['verb']> = new Set(['backup', 'usage']);
 
 /**
- * A connection whose reports and requests fail with `SERVER_TOO_OLD` if the server runs an unsupported release. The
- * welcome is not checked, because even such a server must be noticed as running.
+ * A connection whose reports and requests fail with `SERVER_TOO_OLD` if the server runs an unsupported release. Its
+ * welcome is available in any case, because even such a server must be noticed as running.
  */
 export class CheckedConnection implements ServerConnection {
   readonly welcome: WelcomeMessage;
@@ -37,9 +37,10 @@ export class CheckedConnection implements ServerConnection {
     return report;
   }
 
-  /** Resolves if `request` may be sent to this server. It does not send the request. */
+  /** Resolves if `request` may be sent to this server. Unless the welcome shows that, it asks for a report. */
   async checkReleaseFor(request: AdminRequest): Promise<void> {
-    if (this.#isChecked || supportedBoots.has(this.welcome.bootId)) return;
+    const { adminRevision, bootId } = this.welcome;
+    if (adminRevision !== undefined || this.#isChecked || supportedBoots.has(bootId)) return;
     try {
       await this.status();
     } catch (error) {

@@ -1,7 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';
-import { bestReport, isUnknownCommand, type StatusAnswer, unwrapped } from './requests.ts';
+import { bestReport, type StatusAnswer, unwrapped } from './requests.ts';
 
 function answer(isFull: boolean, changes: Partial<StatusReport>): StatusAnswer {
   const report: StatusReport = {
@@ -43,12 +43,4 @@ it('does not tell a hosted customer to update servers that are too old for a com
   const refusal = new LicError('REFUSED', 'Reworded.', { details: { code: 'BAD_MESSAGE', path: 'request.verb' } });
   expect(String(unwrapped(refusal))).toContain('Update all servers');
   expect(String(unwrapped(refusal, { access: { id: 'id', secret: 'secret' } }))).toContain('your vendor');
-});
-
-it.each([
-  [{ code: 'BAD_MESSAGE', path: 'request.verb' }, true],
-  [{ code: 'ADMIN_FAILED', reason: 'UNKNOWN_COMMAND' }, true],
-  [{ code: 'BAD_MESSAGE', path: 'request.server' }, false],
-])('recognizes an unknown command by the details %o alone', (details, isUnknown) => {
-  expect(isUnknownCommand(unwrapped(new LicError('REFUSED', 'Reworded.', { details })))).toBe(isUnknown);
 });

@@ -246,12 +246,6 @@ function isUnknownVerb(error: unknown): boolean {
   return error.details['path'] === 'request.verb';
 }
 
-/** Whether this error of {@link askAdmin} says that the asked servers, or the leader, are too old for the command. */
-export function isUnknownCommand(error: unknown): error is LicError {
-  if (!isLicError(error)) return false;
-  return isUnknownVerb(error) || error.details['reason'] === 'UNKNOWN_COMMAND';
-}
-
 /** Converts a `REFUSED` error to an error with the server's own code. */
 export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {}): unknown {
   const code = refusalCode(error);

@@ -3,7 +3,8 @@
 import { isLicError, LicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 
-const oldestSupportedRelease = '1.1.0';
+/** The oldest release of a server or an office's service that this command works with. */
+export const oldestSupportedRelease = '1.1.0';
 const unsupportedRelease = /^(?:0\.\d\.0|1\.0\.0)$/;
 
 type Server = StatusReport['servers'][number];

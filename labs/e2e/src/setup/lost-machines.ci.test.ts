@@ -1,8 +1,4 @@
-// A customer's worst days. Each test types what the commands print, and the `lic setup` line of the first set-up.
-import { once } from 'node:events';
 import { cp, readFile, rename, writeFile } from 'node:fs/promises';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { text as bodyOf } from 'node:stream/consumers';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { missingForNetworkLab } from '@lic/support/network-lab';
@@ -98,28 +94,6 @@ async function type(printed: string): Promise<{ readonly code: number | null; re
   await using shell = new RunningProcess('sh', '-c', printed);
   return { code: await shell.ended(), text: shell.lines.join('\n') };
 }
-
-it('pulls from a service of 0.6.0, which refuses to hear what is in force', async () => {
-  await setUp([1], [1], ready);
-  let refusals = 0;
-  const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const body = await bodyOf(request);
-    if ('inForce' in JSON.parse(body)) {
-      refusals++;
-      response.writeHead(400).end(JSON.stringify({ error: { code: 'REQUEST_INVALID', message: 'Unknown key.' } }));
-      return;
-    }
-    const headers = { 'content-type': 'application/json' };
-    const answer = await fetch(`${vendor.url}${request.url}`, { method: 'POST', headers, body });
-    response.writeHead(answer.status).end(await answer.text());
-  };
-  await using old = createServer((request, response) => void serve(request, response)).listen(port + 20, '127.0.0.1');
-  await once(old, 'listening');
-  const record = site.at('lic1/setup.json');
-  await writeFile(record, (await readFile(record, 'utf8')).replace(vendor.url, `http://127.0.0.1:${port + 20}`));
-  expect(await pull(1)).toMatchObject({ code: 0, stdout: expect.stringContaining('up to date') });
-  expect(refusals).toBeGreaterThan(0);
-});
 
 it('tells a single server that has moved and boots again, which keeps granting until the vendor undoes the move', {
   tags: 'long',

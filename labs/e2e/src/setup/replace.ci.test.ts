@@ -1,9 +1,7 @@
-import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
 import { freeBasePort } from '@lic/support/free-ports';
-import { LicProcess, RunningProcess } from '@lic/support/lic-process';
+import { LicProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -120,21 +118,3 @@ it('grows a single server into a new triad, which starts only once that server h
   expect((await readdir(site.at('lic1/data'))).join()).toContain('former-');
   expect((await ask(3, 'admin', 'list', '--token-file', site.at('lic1/admin.secret'))).code).toBe(0);
 }, 300_000);
-
-it('prints a request that works, if the service is too old to take one', async () => {
-  const servers = [1, 2, 3].map((n) => `tls://${address(n)}`);
-  await using old = createServer(({ url = '' }, response) => {
-    const [status, code] = url.endsWith('register') ? [409, 'NEEDS_CLERK'] : [404, 'NOT_FOUND'];
-    if (url.endsWith('sale'))
-      response.end(JSON.stringify({ vendor: 'acme', nowMs: Date.now(), isIssued: true, servers }));
-    else response.writeHead(status).end(JSON.stringify({ error: { code, message: code } }));
-  }).listen(port + 20, '127.0.0.1');
-  await once(old, 'listening');
-  const { code, stderr } = await runLic(line(4, [1, 2, 4]).with(1, `http://127.0.0.1:${port + 20}`));
-  expect([code, stderr]).toEqual([1, expect.stringContaining(`replaces ${address(3)}`)]);
-  await using printed = new RunningProcess('sh', '-c', /.* request --identity .*/.exec(stderr)?.[0] ?? 'false');
-  expect(await printed.ended()).toBe(0);
-  const [asking] = JSON.parse(await readFile(site.at('lic4/request.json'), 'utf8')).servers;
-  expect(asking.address).toBe(`tls://${address(4)}`);
-  expect(stderr).toContain(`license admit ${asking.key}`);
-});

@@ -15,8 +15,8 @@ export function reportedTimeline({ steps }: Pick<SeatTimeline, 'steps'>): Report
 }
 
 /**
- * The steps of a pool from `timeMs` (license time) on. Without `timeline`, as for a single period or from a server of
- * 0.1.0, they follow from the pool's dates.
+ * The steps of a pool from `timeMs` (license time) on. Without `timeline`, as for a single period, they follow from the
+ * pool's dates.
  */
 export function stepsOfPool(pool: Pool, timeMs: number): SeatStep[] {
   const { count, overdraft, startsAt, expiresAt, graceUntil } = pool;

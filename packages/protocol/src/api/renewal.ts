@@ -90,8 +90,7 @@ export const costsSchema = z.object({
   unpriced: z.array(z.object(pool)).describe('features without a price'),
 });
 
-// An estimated outcome. Its counts of requests are optional, because servers up to 0.3.0 don't send them.
-const estimatedSchema = outcomeSchema.partial({ short: true, servedPercent: true }).extend({
+const estimatedSchema = outcomeSchema.extend({
   change: z.int().describe('the change from the count at the end of the period; negative for fewer seats'),
   longestMs: z.number(),
 });

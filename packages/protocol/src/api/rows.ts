@@ -13,10 +13,7 @@ export const callerSchema = z.object({
   role: z.enum(adminRoles).nullable(),
   seesNames: z.boolean().describe('if false, users and hosts are shown as `***`'),
   server: z.string().describe('the name of the responding server'),
-  laterRole: z
-    .enum(adminRoles)
-    .optional()
-    .describe('the verb `me` returns `helpdesk` here and null in `role`, because older commands reject unknown roles'),
+  laterRole: z.enum(adminRoles).optional().describe('the verb `me` returns `helpdesk` here and null in `role`'),
   signIn: z
     .object({ provider: z.string(), loginRedirect: z.string() })
     .optional()
@@ -34,7 +31,7 @@ export const licensesSchema = z.object({
       vendor: z.string(),
       licensee: z.string(),
       issuedAt: z.string(),
-      features: z.int().optional().describe('the number of features'),
+      features: z.int().describe('the number of features'),
       startsAt: z.string().optional().describe('when its first feature starts; absent if one has no start'),
       endsAt: z.string().optional().describe('when its last feature expires; absent if one is permanent'),
       supersededBy: z.string().optional().describe('the license in the list that supersedes this one'),

@@ -174,11 +174,8 @@ export const usageSchema = z.object({
   from: z.string().nullable().describe('the start of the part of the period that has records; null if there are none'),
   to: z.string().nullable(),
   zone: z.string(),
-  target: z.number().optional().describe('the target of the advice, in percent'),
-  features: z
-    .array(featureUseSchema)
-    .optional()
-    .describe('everything that was licensed in the period, whether used or not'),
+  target: z.number().describe('the target of the advice, in percent'),
+  features: z.array(featureUseSchema).describe('everything that was licensed in the period, whether used or not'),
   pools: z.array(poolSchema),
   users: z.array(
     z.object({
@@ -191,7 +188,6 @@ export const usageSchema = z.object({
   ),
   groups: z
     .array(z.object({ ...share, group: z.string().describe('empty for users in no group'), users: z.int() }))
-    .optional()
     .describe(
       'usage by group, based on membership at the time of use; `seatMs` and `units` of a user in several groups are split equally',
     ),
@@ -234,7 +230,6 @@ export const usageSchema = z.object({
     .describe('metered features'),
   longHolds: z
     .array(longHoldsSchema)
-    .optional()
     .describe('users who held seats for 10 hours or more while others could not get one'),
   incidents: z
     .array(

@@ -8,7 +8,6 @@
 export type { SummaryTable } from '@lic/protocol';
 export { recordCsvHeader, recordCsvLine } from './csv/record-csv.ts';
 export { curveCsv, summaryCsv } from './csv/summary-csv.ts';
-export type { Figures } from './figures/usage-figures.ts';
 export { CapacityReport } from './queries/capacity-report.ts';
 export { EstimateJobs } from './queries/estimate-jobs.ts';
 export { TablePages } from './queries/table-pages.ts';

@@ -5,7 +5,7 @@ import { Restricted } from '../../parts/permissions.tsx';
 import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
-import { isServerToken } from '../../text/legacy-wording.ts';
+import { isServerToken } from '../../text/stored-wording.ts';
 
 /** A hosting process acts with its server's own token, which no customer has. */
 const actorText = (by: string): string => (isHosted() && isServerToken(by) ? 'The vendor' : by);

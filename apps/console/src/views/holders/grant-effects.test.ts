@@ -46,8 +46,7 @@ it('counts only the seats that no other checkout shares', () => {
   expect(endOldest(fixture)).toEqual(outcome(1, /^The application that ann .* desk .* 1 seat will be freed [^.]+\.$/));
 });
 
-it('promises no number of shared seats for an older server', () => {
-  expect(revocationText({ ...twoSeats, share: 'g1' }, undefined)).toContain('Up to 2 seats');
+it('promises all seats of a grant that shares none', () => {
   expect(revocationText(twoSeats, undefined)).toContain('. 2 seats will be freed');
 });
 

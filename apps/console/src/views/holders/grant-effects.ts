@@ -42,12 +42,9 @@ export function returnText(grant: Grant, pool: Pool | undefined, timeMs: number)
 
 /** How many seats become free, and why the others don't. */
 function seatSentences(grant: Grant, pool: Pool | undefined, when: string): string[] {
-  const { takes, share, kept, user } = grant;
+  const { takes, kept, user } = grant;
   const unit = pool?.tokens === undefined ? 'seat' : 'token';
   const amount = (count: number) => `${countText(count, unit)}${takes ? ` of ${takes.feature}` : ''}`;
-  // An older server does not say how many seats are kept.
-  if (share !== undefined && kept === undefined)
-    return [`Up to ${amount(seatsOf(grant))} will be freed ${when}. Shared ${unit}s stay in use.`];
   const { shared = 0, lingering = 0, assigned = 0 } = kept ?? {};
   const freed = seatsOf(grant) - shared - lingering - assigned;
   return [

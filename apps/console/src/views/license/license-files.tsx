@@ -80,9 +80,7 @@ async function save(id: string): Promise<void> {
   saveFile(`${id}.lic`, new Blob([text]));
 }
 
-function validityOf({ features, startsAt, endsAt, supersededBy }: License) {
-  // A server before 0.2.0 does not say.
-  if (features === undefined) return null;
+function validityOf({ startsAt, endsAt, supersededBy }: License) {
   if (supersededBy !== undefined) return <Name text={`superseded by ${supersededBy}`} />;
   // The last valid moment has the day that the license names; the expiry itself is the following midnight.
   return (

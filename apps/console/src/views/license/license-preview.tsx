@@ -3,8 +3,8 @@ import { Badge, Callout } from '../../parts/blocks.tsx';
 import { Changes } from '../../parts/changes.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
-import { withUploadAdvice } from '../../text/legacy-wording.ts';
 import { countText, numberText } from '../../text/numbers.ts';
+import { withUploadAdvice } from '../../text/stored-wording.ts';
 import { Issues } from '../policy/policy-trial.tsx';
 
 type PoolChange = ChangePreview['pools'][number];

@@ -7,7 +7,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { RenewLink, renewUrl } from '../../parts/renew-link.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
 import { UploadButton } from '../../parts/upload-button.tsx';
-import { withUploadAdvice } from '../../text/legacy-wording.ts';
+import { withUploadAdvice } from '../../text/stored-wording.ts';
 
 /** Each notice with what to do, and the view in which to do it. Acknowledged ones come last. */
 export function Notices({ label, notices }: { readonly label: string; readonly notices: readonly Notice[] }) {

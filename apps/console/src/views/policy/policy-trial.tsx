@@ -22,18 +22,15 @@ const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   },
 ];
 
-const groupColumns: readonly Column<NonNullable<PolicyPreview['groups']>[number]>[] = [
+const groupColumns: readonly Column<PolicyPreview['groups'][number]>[] = [
   { title: 'Group', cell: ({ kind, name }) => <Name text={kind === 'group' ? name : `${name} (hosts)`} /> },
   { title: 'Joins', kind: 'prose', cell: ({ joins }) => <Name text={joins.join(', ') || '–'} /> },
   { title: 'Leaves', kind: 'prose', cell: ({ leaves }) => <Name text={leaves.join(', ') || '–'} /> },
 ];
 
-const unchanged = { added: [], removed: [] } as const;
-
 /** The preview of a policy, as `lic policy check` prints it. */
 export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
-  const { added, removed, areGroupsChanged, groups, denied, remarks, warnings = [], reordered = [] } = preview;
-  const { directoryGroups = unchanged, matching = unchanged, prices = unchanged } = preview;
+  const { added, removed, groups, denied, remarks, warnings, reordered, directoryGroups, matching, prices } = preview;
   return (
     <>
       <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
@@ -42,14 +39,12 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
       {warnings.length > 0 && (
         <Issues tone="warning" title="These lines may not do what you intend." issues={warnings} />
       )}
-      {/* A server before 0.2.0 only says whether the groups change. */}
       <Changes
         added={[...added, ...directoryGroups.added, ...matching.added, ...prices.added]}
         removed={[...removed, ...directoryGroups.removed, ...matching.removed, ...prices.removed]}
-        replaced={areGroupsChanged && !groups ? ['the groups'] : []}
         reordered={reordered}
       />
-      {groups !== undefined && groups.length > 0 && (
+      {groups.length > 0 && (
         <Table label="Who joins and leaves" rows={groups} columns={groupColumns} limit={5} empty="" />
       )}
       {denied.length > 0 && <Table label="Who would be denied" rows={denied} columns={columns} limit={5} empty="" />}

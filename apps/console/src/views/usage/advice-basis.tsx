@@ -15,7 +15,7 @@ export function AdviceBasis({
   readonly usage: Usage;
   readonly period: Period;
 }) {
-  if (from === null || to === null || target === undefined) return null;
+  if (from === null || to === null) return null;
   const days = Math.round((Date.parse(to) - Date.parse(from)) / dayMs);
   const chosenDays = (Date.parse(period.to) - Date.parse(period.from)) / dayMs + 1;
   return (

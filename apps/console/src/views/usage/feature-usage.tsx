@@ -29,7 +29,7 @@ interface FeatureUsageProps {
 
 /** The report about one feature. */
 export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
-  const { features = [], groups = [], users, projects, denials, zone } = usage;
+  const { features, groups, users, projects, denials, zone } = usage;
   const query = { ...period, feature };
   const variants = features.filter((row) => row.feature === feature);
   const row = chosenVariant(variants);

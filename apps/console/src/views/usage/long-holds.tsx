@@ -1,7 +1,6 @@
 import type { Usage } from '@lic/http-api';
 import { plain } from '@lic/interfaces/internal';
 import { poolKey } from '../../api/pools.ts';
-import { Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Feature, User } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
@@ -9,7 +8,7 @@ import { durationText } from '../../text/times.ts';
 import { CsvButton } from './csv-button.tsx';
 import { linkToReport, type Period } from './period.ts';
 
-type Row = NonNullable<Usage['longHolds']>[number];
+type Row = Usage['longHolds'][number];
 
 function figure(
   title: string,
@@ -45,8 +44,6 @@ const columns: readonly Column<Row>[] = [
 
 /** Who kept seats for long while others got none. */
 export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Usage; readonly period: Period }) {
-  if (longHolds === undefined)
-    return <Callout tone="warning">This server runs an older version, which does not list long holds.</Callout>;
   const table = (kind: Row['kind'], label: string) => (
     <>
       <h2>{label}</h2>

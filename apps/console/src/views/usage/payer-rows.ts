@@ -26,7 +26,7 @@ type Use = Omit<Usage['projects'][number], 'project'> & { readonly name: string 
 type Facts = Pick<Usage, 'features' | 'groups' | 'projects' | 'costs'>;
 
 /** Joins use and costs, the most expensive first. Seats, tokens and units are never added up across features. */
-export function payersOf({ features = [], groups = [], projects, costs }: Facts, by: 'groups' | 'projects'): Payer[] {
+export function payersOf({ features, groups, projects, costs }: Facts, by: 'groups' | 'projects'): Payer[] {
   const uses: readonly Use[] =
     by === 'groups'
       ? groups.map((row) => ({ ...row, name: row.group }))

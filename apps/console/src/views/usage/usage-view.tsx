@@ -86,11 +86,7 @@ function AllFeatures({ usage, period }: { readonly usage: Usage; readonly period
 }
 
 /** Says what the figures lack. */
-function Gaps({ usage: { features, skipped, missing = 0 } }: { readonly usage: Usage }) {
-  if (features === undefined)
-    return (
-      <Callout tone="warning">This server runs an older version, which does not report per-feature figures.</Callout>
-    );
+function Gaps({ usage: { skipped, missing = 0 } }: { readonly usage: Usage }) {
   if (skipped + missing === 0) return null;
   return (
     <Callout tone="warning">

@@ -141,7 +141,7 @@ function columnsFor(unit: string, recommended: number | undefined): readonly Col
       title: 'Served immediately',
       hint: 'Share of requests that would have been granted without waiting',
       kind: 'number',
-      cell: ({ servedPercent }) => (servedPercent === undefined ? '–' : `${servedPercent}%`),
+      cell: ({ servedPercent }) => `${servedPercent}%`,
     },
   ];
 }

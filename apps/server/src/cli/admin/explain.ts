@@ -27,7 +27,7 @@ export interface ExplainOptions extends AdminOptions, SeatOptions, CountOptions 
   readonly address?: string;
 }
 
-/** The part of an explanation that says what was assumed, and which rules match. Older servers send none of it. */
+/** The part of an explanation that says what was assumed, and which rules match. */
 const detailsSchema = z.object({
   seen: z.object({ host: z.string(), address: z.string() }).partial().optional(),
   dependsOn: z.array(z.object({ property: z.string(), line: z.number(), text: z.string() })).optional(),
@@ -100,7 +100,7 @@ async function explainCheckout(
 
 /**
  * Chooses the host if `--user` is given without `--host`. The verb `explain` needs one, so `policyExplain` is asked
- * first. Servers up to 0.9.0 report no location, which leaves this machine.
+ * first.
  */
 async function assumeHost(
   ask: Ask,

@@ -1,10 +1,9 @@
 import { licenseLimits } from '@lic/core/internal';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
-import { isUnknownCommand } from '../../remote/requests.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { typed } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -49,7 +48,6 @@ function change(wanted: Change, options: ChangeOptions): Promise<number> {
       try {
         return await previewAndChange(ask, wanted, options);
       } catch (error) {
-        if (isUnknownCommand(error)) throw withAdviceForOlderServers(error);
         const isOutdated =
           isLicError(error) && ['LICENSES_CHANGED', 'NOT_CONFIRMED'].includes(String(error.details['reason']));
         if (!isOutdated || previews === previewsMax) throw error;
@@ -82,7 +80,7 @@ async function previewAndChange(ask: Ask, wanted: Change, { dryRun, yes, json }:
   if (preview === undefined || loss === undefined) {
     // A reload replaces whatever is in force, so it must not overtake a change that its preview has not seen.
     const guard = request.verb === 'reload' ? previewed : { yes: yes === true };
-    const { message, result } = await send(ask, { ...request, ...guard });
+    const { message, result } = await ask({ ...request, ...guard });
     show(message, result);
     return 0;
   }
@@ -99,19 +97,8 @@ async function previewAndChange(ask: Ask, wanted: Change, { dryRun, yes, json }:
     print('Nothing has changed.');
     return 2;
   }
-  print(plain((await send(ask, { ...request, ...previewed })).message));
+  print(plain((await ask({ ...request, ...previewed })).message));
   return 0;
-}
-
-/** A server before 0.2.0 passes on the `changeId` of a newer leader, but refuses a request that has one. */
-async function send(ask: Ask, request: Change['request']) {
-  try {
-    return await ask(request);
-  } catch (error) {
-    if (request.verb !== 'reload' || request.changeId === undefined || !isLicError(error, 'BAD_MESSAGE')) throw error;
-    const { changeId: _, ...unguarded } = request;
-    return ask(unguarded);
-  }
 }
 
 async function isConfirmed(): Promise<boolean> {
@@ -120,38 +107,21 @@ async function isConfirmed(): Promise<boolean> {
 }
 
 /**
- * What needs a confirmation, as the end of a sentence. Released scripts run `lic reload` with fewer seats, so there
- * only an outage needs one.
+ * What needs a confirmation, as the end of a sentence. Scripts run `lic reload` with fewer seats, so there only an
+ * outage needs one.
  */
-function lossToConfirm(preview: Preview, isScriptedReload: boolean): string | undefined {
-  const { pools, grantsEnding, losses = lossesToday(preview) } = preview;
-  if (grantsEnding === undefined && pools.some(({ ends, inUse }) => ends === true && inUse > 0)) return 'revoke grants';
-  if (grantsEnding) return `revoke ${plural(grantsEnding, 'grant')}`;
-  const {
-    waiting = pools
-      .filter(({ before, after, ends }) => before !== 0 && after === 0 && !ends)
-      .map(({ feature }) => feature),
-  } = preview;
+function lossToConfirm({ grantsEnding, losses, waiting }: Preview, isScriptedReload: boolean): string | undefined {
+  if (grantsEnding > 0) return `revoke ${plural(grantsEnding, 'grant')}`;
   if (waiting.length > 0) return `leave ${listText(waiting)} without seats until a future start date`;
   return isScriptedReload || losses.length === 0
     ? undefined
     : `remove seats from ${listText(losses.map(({ feature }) => feature))}`;
 }
 
-/** The losses that the preview of a server before 0.2.0 shows. */
-function lossesToday({ pools }: Preview): readonly { readonly feature: string; readonly text: string }[] {
-  return pools
-    .filter(({ before, after }) => after !== 'uncounted' && (before === 'uncounted' || after < before))
-    .map(({ feature, version, before, after }) => ({
-      feature,
-      text: `"${feature}" ${version} ${before === 'uncounted' ? `is limited to ${after}` : `has ${after} instead of ${before}`} from now on`,
-    }));
-}
-
 /** Prints the preview, and warns of its losses on standard error. */
 function showDetails(preview: Preview, { request, files = [] }: Change, json: boolean | undefined): void {
   if (json !== true) showPreview(preview);
-  const { losses = lossesToday(preview), lossCount = losses.length, advice = [], removed, superseded } = preview;
+  const { losses, lossCount, advice, removed, superseded } = preview;
   if (lossCount === 0) return;
   if (json !== true) printError('');
   printError(style('yellow', 'Warning: this change reduces the number of seats.', process.stderr));
@@ -169,14 +139,6 @@ function showDetails(preview: Preview, { request, files = [] }: Change, json: bo
   if (request.verb === 'licenseRemove')
     printError('To replace a license, first load its successor with `lic license add`.');
   for (const sentence of advice) printError(plain(sentence));
-}
-
-function withAdviceForOlderServers({ code, message, details }: LicError): LicError {
-  const advice =
-    'As a workaround, save the active licenses with `lic license get`, and then run `lic reload` with every license that should be active.';
-  // The refusal by the asked server has advice already, unlike one that it has passed on from the leader.
-  const update = code === 'BAD_MESSAGE' ? '' : ' Update all servers first.';
-  return new LicError(code, `${message}${update} ${advice}`, { details });
 }
 
 /** Throws if the licenses are too long for a triad, since a server would not read the message. */

@@ -1,15 +1,15 @@
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
-import { mentionsDate } from '../../output/legacy-wording.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The number of features named in one list. `--json` lists all. */
 export const namedFeaturesMax = 10;
 
-/** Version 0.0.0 sends neither `grantsEnding` nor `endChanges`, and 0.1.0 no timelines. */
-export const previewSchema = reloadPreviewSchema
-  .partial({ grantsEnding: true, endChanges: true })
-  .extend({ ...timelineChangeSchema.partial().shape, superseded: z.array(z.string()).optional() });
+/** What a change of licenses would do. */
+export const previewSchema = reloadPreviewSchema.extend({
+  ...timelineChangeSchema.shape,
+  superseded: z.array(z.string()).optional(),
+});
 export type Preview = z.infer<typeof previewSchema>;
 
 /** The first features of a list, and how many follow. */
@@ -42,16 +42,16 @@ function showLostRules({ lostRules = [], lostRuleCount = lostRules.length }: Pre
   print('After you change the licenses, update the policy with `lic policy apply FILE`.');
 }
 
-function showSeats({ pools, holders, added, replaced, removed, endChanges = [], timelines }: Preview): void {
+function showSeats({ pools, holders, added, replaced, removed, endChanges, timelines }: Preview): void {
   for (const [what, list] of Object.entries({ added, replaced, removed }))
     if (list.length > 0) print(`Licenses ${what}: ${plain(list.join(', '))}`);
   for (const { features, before, after, isEarlier } of endChanges) {
     const change = plain(`Expiry moves from ${before} to ${after}`);
     print(`${isEarlier ? style('yellow', change) : change}: ${listText(features)}`);
   }
-  showTimelines(timelines ?? []);
+  showTimelines(timelines);
   if (pools.length === 0) {
-    print(`${timelines?.length ? '\n' : ''}Today's seat counts do not change.`);
+    print(`${timelines.length > 0 ? '\n' : ''}Today's seat counts do not change.`);
     return;
   }
   print('');
@@ -71,9 +71,9 @@ function showSeats({ pools, holders, added, replaced, removed, endChanges = [], 
 }
 
 /** Features that change in the same way share an entry. Permanent seats need none: the table of pools has them. */
-function showTimelines(timelines: NonNullable<Preview['timelines']>): void {
+function showTimelines(timelines: Preview['timelines']): void {
   const groups = new Map<string, { before: string; after: string; features: string[] }>();
-  for (const { feature, version, before, after, hasDates = [before, after].some(mentionsDate) } of timelines) {
+  for (const { feature, version, before, after, hasDates } of timelines) {
     if (!hasDates) continue;
     const group = groups.get(`${before}\n${after}`) ?? { before, after, features: [] };
     groups.set(`${before}\n${after}`, group);

@@ -3,7 +3,7 @@ import { plain, print } from '../../output/print.ts';
 
 type Result = Readonly<Record<string, unknown>>;
 
-/** The next steps in the result of a repair or a rejoin, as lines. Older servers send none. */
+/** The next steps in the result of a repair or a rejoin, as lines. */
 export function nextStepLines(result: Result, title?: string): readonly string[] {
   const steps = nextStepSchema.array().safeParse(result['nextSteps']).data ?? [];
   return stepLines(steps, title).map((line) => plain(line));

@@ -1,10 +1,9 @@
 import type { AdminResult } from '@lic/client';
 import { plainYaml } from '@lic/core/internal/yaml';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
-import { saysGroupNeedsMembers } from '../../output/legacy-wording.ts';
 import { plain, print } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
@@ -35,12 +34,6 @@ export async function applyPolicy(
   const { ifRevision } = options;
   const text = await read(file);
   return administering(options, async (ask) => {
-    // An older server would only say that it does not know a field.
-    if (ifRevision !== undefined && (await ask({ verb: 'policyShow' })).result['revision'] === undefined)
-      throw new LicError(
-        'ADMIN_FAILED',
-        '--if-revision requires servers of version 0.2.0 or later. Nothing was applied.',
-      );
     const request = { verb: 'policyApply', text, ...(ifRevision !== undefined && { ifRevision }) } as const;
     printAnswer(await sendPolicy(ask, request), options, showLines);
     return 0;
@@ -70,16 +63,9 @@ async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult>
     } catch (error) {
       if (!isLicError(error)) throw error;
       const code = error.details['reason'] ?? error.code;
-      if (code !== 'DIRECTORY_BUSY' || attempt === attemptsMax) throw withVersionAdvice(error);
+      if (code !== 'DIRECTORY_BUSY' || attempt === attemptsMax) throw error;
     }
   }
-}
-
-function withVersionAdvice(error: LicError): LicError {
-  if (!saysGroupNeedsMembers(error.message)) return error;
-  const advice =
-    'Empty groups and groups synced from a directory require a server version later than 0.2.0. Update all servers first.';
-  return new LicError(error.code, `${error.message} ${advice}`, { details: error.details });
 }
 
 function showLines({ lines }: Readonly<Record<string, unknown>>): void {

@@ -4,7 +4,7 @@ import type { RecoverySurvey } from './recovery-survey.ts';
 
 const ownLog = { isLogShared: false, unappliedEntries: 0, opening: { earlier: [], othersInMs: 73_000 } };
 const sharedLog = { ...ownLog, isLogShared: true };
-const unknownLog = { whyUnknown: 'ash runs an older version' };
+const unknownLog = { whyUnknown: 'ash did not respond to this command' };
 
 const servers = (names: readonly string[] | undefined, state = 'unreachable') =>
   names?.map((name) => ({ name, state })) as RecoverySurvey['others'];
@@ -72,7 +72,7 @@ it.each([
   [ownLog, 'in 73 s: all features'],
   [{ ...ownLog, unappliedEntries: 4 }, 'has not applied yet: 4'],
   [{ isLogShared: false, unappliedEntries: 4 }, 'because ash has not applied its log yet'],
-  [unknownLog, 'because ash runs an older version'],
+  [unknownLog, 'because ash did not respond to this command'],
 ])('says when checkouts resume, or why that is unknown (%j)', (preview, lastLine) => {
   const { details, opening } = previewRecovery(survey({ preview }));
   expect(details.at(-1)).toContain(lastLine);

@@ -291,9 +291,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('--vendor <name>', "the vendor's name in licenses")
     .action(runs(office, 'init'));
   withOfficeOption(commands.command('migrate'))
-    .description(
-      "convert the office to one journal per customer; afterwards, lic 0.4.0 and earlier can't open the office",
-    )
+    .description('convert an office with a single journal to one journal per customer')
     .action(runs(office, 'migrate'));
   commands
     .command('copy <source> <target>')

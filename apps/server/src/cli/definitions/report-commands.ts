@@ -1,4 +1,4 @@
-import { Argument, Option } from '@commander-js/extra-typings';
+import { Option } from '@commander-js/extra-typings';
 import { sortColumns } from '../reports/feature-order.ts';
 import type { CommandLine } from './command-line.ts';
 import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOptions } from './options.ts';
@@ -101,9 +101,6 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(load, 'exportReport'));
   report
     .command('read <directory>', { hidden: true })
-    // Only servers of 0.1.0 pass these.
-    .addArgument(new Argument('[method]').choices(['summary', 'history', 'acts']))
-    .argument('[argument]')
     .action(runs(() => import('../reports/read-usage.ts'), 'readUsage'));
   withAdminOptions(
     addCommand('console', 'open the console in a browser on this machine, using a verified connection to the servers'),

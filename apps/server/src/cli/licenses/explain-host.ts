@@ -1,4 +1,4 @@
-import { type HostFacts, hostIdOf } from '@lic/core';
+import type { HostFacts } from '@lic/core';
 import { builtInFacts, type HostFactKind, hostFactHashes } from '@lic/core/internal';
 import { print, printTable } from '../../output/print.ts';
 
@@ -15,7 +15,7 @@ export function removableHashes(facts: HostFacts): string[] {
   return Object.values(hostFactHashes(facts)).flatMap((hashes) => hashes.filter((hash) => !builtIn.includes(hash)));
 }
 
-/** Prints the machine facts that make up the host id, and the single-fact host id that version 0.0.0 needs. */
+/** Prints the machine facts that make up the host id. */
 export function explainHost(facts: HostFacts): void {
   const known = Object.entries(hostFactHashes(facts)) as readonly [HostFactKind, readonly string[]][];
   const removable = removableHashes(facts);
@@ -38,19 +38,9 @@ export function explainHost(facts: HostFacts): void {
   print(
     'A license bound to this host id stays valid as long as more than half of the readable machine attributes still match.',
   );
-  const older = singleFactIdOf(facts);
-  if (older !== undefined) print(`Older servers need a single-attribute host id: ${older}`);
 }
 
 function unknownText(kind: HostFactKind): string {
   const needsRoot = kind === 'product' && process.platform === 'linux' && process.getuid?.() !== 0;
   return needsRoot ? 'no: only root can read it' : 'no: unknown';
-}
-
-function singleFactIdOf(facts: HostFacts): string | undefined {
-  try {
-    return hostIdOf(facts);
-  } catch {
-    return undefined;
-  }
 }

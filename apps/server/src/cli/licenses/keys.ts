@@ -1,11 +1,5 @@
 import { licenseHash, parseLicense, parseTerms } from '@lic/core';
-import {
-  hostFactHashes,
-  needsSharedLog,
-  refusalByReleases,
-  sharedAddresses,
-  signLicenseWith,
-} from '@lic/core/internal';
+import { hostFactHashes, needsSharedLog, sharedAddresses, signLicenseWith } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -92,8 +86,8 @@ export async function sign(terms: string, options: SignOptions): Promise<number>
   if (options.json === true) print(JSON.stringify({ id: license.id, hash: licenseHash(license), file: options.out }));
   else print(`Signed ${options.out}: license ${license.id}`);
   if (license.servers.length === 0) printError(plain(`Note: This is a ${standaloneText(license)}.`));
-  for (const note of license.servers.length === 0 ? [] : [needsSharedLog(license), refusalByReleases(license)])
-    if (note !== null) printError(`Note: ${note}`);
+  const note = license.servers.length === 0 ? null : needsSharedLog(license);
+  if (note !== null) printError(`Note: ${note}`);
   for (const warning of sharedAddresses(license.servers)) printError(`Warning: ${warning}`);
   return 0;
 }

@@ -33,9 +33,7 @@ export async function migrate({ office }: OfficeOptions): Promise<number> {
   const opened = await openOffice({ office });
   await using _ = opened.store;
   if (await opened.migrate()) {
-    print(
-      `Each customer now has a journal in ${join(office, 'journals')}. This office can no longer be opened by lic 0.4.0 or earlier.`,
-    );
+    print(`Each customer now has a journal in ${join(office, 'journals')}.`);
     print('Commit the changes, including the new files: git add --all && git commit');
   } else print('The office already uses one journal per customer. Nothing was changed.');
   return 0;

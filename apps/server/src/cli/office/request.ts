@@ -76,7 +76,7 @@ async function requestOfTriad(options: RequestOptions): Promise<LicenseRequest> 
   const servers = byRank.map(({ rank, name, key, ...licensed }) => {
     const running = source.report.servers.find((server) => server.rank === rank);
     if (running?.hostId === undefined) {
-      const why = running?.state === 'unreachable' ? 'it is unreachable' : 'it may be running an older version';
+      const why = running?.state === 'unreachable' ? 'it is unreachable' : 'its machine has none';
       const fallback = licensed.hostId === undefined ? 'no host id for it' : 'the host id from the license';
       printError(`Note: ${name} did not report a host id (${why}). The request therefore contains ${fallback}.`);
     }

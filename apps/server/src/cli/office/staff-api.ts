@@ -14,6 +14,7 @@ import {
   shownSecretPath,
 } from '@lic/vendor/internal';
 import { printError } from '../../output/print.ts';
+import { officeTooOld } from '../../remote/office-release.ts';
 import { resolveProxy } from '../../remote/server-list.ts';
 import { userName } from '../../system/own-user.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -105,13 +106,16 @@ function remoteApi({ office, key, signer }: StaffApiOptions): StaffApi {
     hasFiles: false,
     async call<Name extends CallName>(name: Name, body: CallInput<Name>) {
       const request = { url, path: pathOfCall(name), body, token, proxy, codes: 'all', limits: remoteLimits } as const;
-      try {
-        return JSON.parse(await postToVendor(request)) as CallResult<Name>;
-      } catch (cause) {
-        if (!(cause instanceof SyntaxError || isLicError(cause, 'NOT_FOUND'))) throw cause;
-        const message = `${url} does not support the API call ${name}. Is it the address given to lic office serve --staff-listen?`;
-        throw new LicError('NOT_FOUND', message, { cause });
-      }
+      const result = await postToVendor(request)
+        .then((text): unknown => JSON.parse(text))
+        .catch((cause: unknown) => {
+          if (!(cause instanceof SyntaxError || isLicError(cause, 'NOT_FOUND'))) throw cause;
+          const message = `${url} does not support the API call ${name}. Is it the address given to lic office serve --staff-listen?`;
+          throw new LicError('NOT_FOUND', message, { cause });
+        });
+      // Every order is planned first, so none is recorded without its products being shown.
+      if (name === 'plan' && !Object.hasOwn((result as CallResult<'plan'>).plan, 'products')) throw officeTooOld(url);
+      return result as CallResult<Name>;
     },
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };

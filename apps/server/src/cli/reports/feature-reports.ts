@@ -95,7 +95,7 @@ function showEstimate({
       change === 0
         ? style('bold', 'as licensed')
         : `${Math.abs(change)} ${change > 0 ? 'more' : 'fewer'}${seats === recommended ? ', as advised' : ''}`,
-      servedPercent === undefined ? '-' : `${servedPercent.toFixed(2)}%`,
+      `${servedPercent.toFixed(2)}%`,
       ...[people, denied, waits].map((count) => warningText(count)),
       ...[waitedMs, longestMs].map((ms) => warningText(ms, spanText(ms))),
     ]),

@@ -6,24 +6,17 @@ import { type ReaderAnswer, type ReaderRequest, readerLimits } from '../../daemo
 import { whyNoFile } from '../../files/read-file.ts';
 import { writeOut } from '../../output/print.ts';
 import { lowerOwnPriority } from '../../system/own-priority.ts';
-import { whenParentIsGone } from '../../system/parent-process.ts';
 
 /** The server passes each method the argument that it takes. */
 type Methods = Readonly<Partial<Record<ReaderRequest['method'], (argument: never) => Promise<unknown>>>>;
 
 /**
  * `lic report read`, a hidden command that servers run as a child process. It answers the requests on its standard
- * input, one line of JSON each, until the input ends. A server of 0.1.0 that still runs after `lic` was replaced passes
- * one request as arguments.
+ * input, one line of JSON each, until the input ends.
  */
-export async function readUsage(directory: string, method?: ReaderRequest['method'], argument = '{}'): Promise<number> {
+export async function readUsage(directory: string): Promise<number> {
   lowerOwnPriority();
   let current = open(directory);
-  if (method !== undefined) {
-    whenParentIsGone(() => process.exit(1));
-    writeOut(await answer(current.reader, { id: 0, method, argument: JSON.parse(argument) as object }));
-    return 0;
-  }
   for await (const line of createInterface({ input: process.stdin })) {
     const request = JSON.parse(line) as ReaderRequest;
     // A reader keeps tables and estimates, so each record of a hosting process gets a new one.

@@ -5,7 +5,7 @@ import { type SortColumn, sortedBy } from './feature-order.ts';
 import { amountText, countText, hoursText, showSection, warningText } from './report-texts.ts';
 
 /** Prints the table of all features, and then the advice on each, with its reasons if they are wanted. */
-export function showFeatures({ features = [], costs, target }: Usage, column: SortColumn, withReasons = false): void {
+export function showFeatures({ features, costs, target }: Usage, column: SortColumn, withReasons = false): void {
   const cents = new Map(costs?.features.map((cost) => [`${cost.feature} ${cost.version}`, cost.cents]));
   const centsOf = ({ feature, version, pool }: FeatureUse) => (pool ? undefined : cents.get(`${feature} ${version}`));
   const sorted = sortedBy(column, features, centsOf);
@@ -28,10 +28,9 @@ export function showFeatures({ features = [], costs, target }: Usage, column: So
   if (sorted.length === 0) return;
   print(style('dim', '95%, 99%: seats needed to cover that share of the busy time; FULL H: hours without a free seat'));
   print(style('dim', 'SHORT: people who waited or were denied for lack of seats; POLICY: people denied by the policy'));
-  const aim = target === undefined ? '' : `, for a target of ${target}% of requests served immediately`;
   if (sorted.every(({ advice }) => advice === undefined)) return;
   print('');
-  print(style('bold', `Advice${aim}`));
+  print(style('bold', `Advice, for a target of ${target}% of requests served immediately`));
   showAdvice(sorted, costs?.currency ?? '', withReasons);
   if (!withReasons) print(style('dim', 'Add --reasons to see the reason for each recommendation.'));
 }

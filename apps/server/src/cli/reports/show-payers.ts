@@ -10,7 +10,7 @@ const payersMax = 20;
 type Share = Pick<Usage['projects'][number], 'feature' | 'pool' | 'seatMs' | 'units'> & { readonly name: string };
 
 /** Prints the use and the costs by group, and by project. */
-export function showPayers({ groups = [], projects, costs }: Usage): void {
+export function showPayers({ groups, projects, costs }: Usage): void {
   showKind(
     'group',
     groups.map((row) => ({ ...row, name: row.group })),

@@ -42,7 +42,7 @@ export function showSummary(usage: Usage, { sort, per, reasons }: SummaryLayout)
     );
 }
 
-function periodsOf({ features = [] }: Usage, per: Period): Section {
+function periodsOf({ features }: Usage, per: Period): Section {
   const isMetered = features.some(({ kind }) => kind === 'metered');
   const head = ['FEATURE', 'VERSION', per.toUpperCase(), 'PEAK>', 'LICENSED>', 'FULL H>', 'DENIED>', 'SEAT HOURS>'];
   return {

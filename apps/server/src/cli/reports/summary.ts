@@ -1,5 +1,4 @@
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
-import { isLicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
 import { summaryTables } from '@lic/protocol/internal';
@@ -44,13 +43,13 @@ export async function report(paths: readonly string[], options: ReportOptions): 
   // Summaries have real names, and don't know the license of `--license`.
   const mayBeQuick = source !== undefined && mask !== true && license === undefined;
   if (mayBeQuick && !(verify ?? (json || (await source.isSmall())))) {
-    const isDone = await quickReport(source, selection, options).catch(unlessOlder(paths));
+    const isDone = await quickReport(source, selection, options);
     if (isDone) return 0;
   }
   const { usage, verdict } = await readWhole(paths, selection, options);
   // The records that name the license, the groups and the prices may have been deleted. The summaries still know them.
   const isPartial = mayBeQuick && (verdict.first?.record ?? 1) > 1;
-  const summed = isPartial && (await source.summary({ ...selection, detail: 'all' }).catch(unlessOlder(paths)));
+  const summed = isPartial && (await source.summary({ ...selection, detail: 'all' }));
   await show(summed ? withTermsOf(summed, usage) : usage, { selection, verdict }, options);
   warnIfNotValid(verdict);
   return exitCodeOf(verdict);
@@ -74,15 +73,6 @@ function selectionOf(options: ReportOptions): Selection {
   const features = csv === 'heat' ? { feature: feature[0] } : feature.length > 0 && { features: [...feature] };
   return { from, to, zone, per, target, user, group, ...features };
 }
-
-/** Servers before 0.2.0 refuse the query, but their records can be read. */
-const unlessOlder =
-  (paths: readonly string[]) =>
-  (error: unknown): false => {
-    const isFieldRefused = isLicError(error, 'BAD_MESSAGE') && Boolean(error.details['path']);
-    if (paths.length === 0 && isFieldRefused) return false;
-    throw error;
-  };
 
 /** Returns false, and prints nothing, if the chain is broken: only the records can say where. */
 async function quickReport(source: FigureSource, selection: Selection, options: ReportOptions): Promise<boolean> {
@@ -135,7 +125,7 @@ async function show(
 ): Promise<void> {
   const table = tableOf(options);
   const { out, json, feature = [] } = options;
-  const unknown = feature.filter((name) => !usage.features?.some((use) => use.feature === name));
+  const unknown = feature.filter((name) => !usage.features.some((use) => use.feature === name));
   if (unknown.length > 0 && usage.from !== null)
     printError(`These features were not licensed in the report period: ${plain(unknown.join(', '))}.`);
   if (table !== undefined) {

@@ -15,6 +15,7 @@ it('does not rank the hours of cores against those of seats', () => {
   };
   const row = (feature: string, seatMs: number, user = '') => ({ ...rest, feature, seatMs, user });
   const usage = {
+    features: [],
     pools: [row('cores', 9_000), row('cad', 10)],
     users: [row('cores', 900, 'ann'), row('cad', 8, 'bob')],
   };

@@ -4,7 +4,7 @@ import { spanText } from '../../output/readable.ts';
 import { hoursText, type Section } from './report-texts.ts';
 
 /** Who kept seats for long while others got none, with borrows apart. */
-export function longHoldSections({ longHolds = [] }: Usage, rowsMax: number): Section[] {
+export function longHoldSections({ longHolds }: Usage, rowsMax: number): Section[] {
   return (['grant', 'borrow'] as const).map((kind) => ({
     title: `${kind === 'grant' ? 'Held' : 'Borrowed'} for 10 h or more while others waited or were denied`,
     head: [
@@ -31,7 +31,7 @@ export function longHoldSections({ longHolds = [] }: Usage, rowsMax: number): Se
 
 /** The top users. Hours of tokens, cores and seats can't be compared, so they are ranked by their share of each pool. */
 export function usersSection(
-  { users, pools, features = [] }: Pick<Usage, 'users' | 'pools' | 'features'>,
+  { users, pools, features }: Pick<Usage, 'users' | 'pools' | 'features'>,
   rowsMax: number,
 ): Section {
   const wholeMs = new Map<string, number>();

@@ -21,10 +21,7 @@ it('the commands and HTTP show a limit on early returns, and keep to it', async 
   const { vendor, licensee, servers: named, features } = triad.prepared.license;
   await writeFile(folder.at('terms.json'), JSON.stringify({ vendor, licensee, servers: named, features }));
   const key = folder.at('vendor', 'vendor.key');
-  expect(await lic('sign', folder.at('terms.json'), '-k', key, '-o', folder.at('a.lic'))).toMatchObject({
-    code: 0,
-    stderr: expect.stringContaining('0.1.0 or earlier will reject this license'),
-  });
+  expect(await lic('sign', folder.at('terms.json'), '-k', key, '-o', folder.at('a.lic'))).toMatchObject({ code: 0 });
   const inspected = (await lic('inspect', folder.at('a.lic'))).stdout;
   const { stdout: status } = await triad.lic('status');
   for (const text of [inspected, status])

@@ -5,7 +5,7 @@ import { processTable } from '../../jobs/run/process-table.ts';
 import { stopJob } from '../../jobs/run/stop-job.ts';
 import { usageError } from '../../system/usage-error.ts';
 
-/** The watchdog of an older `lic run` may start a newer `lic`, so this format must stay readable. */
+/** After an upgrade, the watchdog of a running `lic run` starts the new `lic`, so this format must stay readable. */
 const processesSchema = z.array(
   z.object({
     // To `kill`, lower numbers mean whole process groups.

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { checkedVendorUrl } from '@lic/client/internal';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ServerBody } from '@lic/vendor';
@@ -25,7 +25,6 @@ import {
   type SetupTask,
   type TimedSale,
 } from '../../site/by-key/obtain-license.ts';
-import { adviceByMail } from '../../site/by-key/replacement/advice-text.ts';
 import { GivenBackup } from '../../site/by-key/replacement/given-backup.ts';
 import { LocalMachine } from '../../site/by-key/replacement/local-machine.ts';
 import { needsVendor } from '../../site/by-key/replacement/server-files.ts';
@@ -186,10 +185,6 @@ async function replaceServer(run: Run, sale: TimedSale): Promise<Configured> {
     if (outcome?.kind === 'setUpAsUsual') {
       const { customer, licenseText, vendorKey } = outcome.acceptance;
       return configureAsUsual(run, { customer, license: licenseText, vendorKey, isFirst: false });
-    }
-    if (outcome?.kind === 'serviceTooOld') {
-      const applicant = { licensed: sale.servers, identity: await machine.identity() };
-      throw new LicError('NEEDS_CLERK', adviceByMail(outcome.wanted, applicant, machine.layout));
     }
     await sleep(runtime, replacementPollMs);
   }

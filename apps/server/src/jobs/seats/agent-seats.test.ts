@@ -22,14 +22,14 @@ async function takeAnswered(...lines: readonly object[]): Promise<HeldSeats | Re
   return await takeFromAgent(path, wanted, how).finally(() => server.close());
 }
 
-it('passes over an agent that does not know per-feature counts, and returns other refusals', async () => {
-  const tooOld = { granted: false, code: 'INVALID_REQUEST', message: 'Unrecognized key: "counts"' };
-  await expect(takeAnswered(tooOld)).rejects.toMatchObject({ code: 'NO_AGENT' });
-  for (const refusal of [
-    { ...tooOld, message: 'Unrecognized key: "wait"' },
-    { ...tooOld, code: 'NO_SEATS' },
+it('advises a restart of an agent that cannot read the request, and returns denials unchanged', async () => {
+  const unread = { granted: false, code: 'INVALID_REQUEST', message: 'Unrecognized key: "counts".' };
+  expect(await takeAnswered(unread)).toMatchObject({ message: expect.stringContaining('restart the agent') });
+  for (const denial of [
+    { ...unread, feature: 'solver' },
+    { ...unread, code: 'NO_SEATS' },
   ])
-    expect(await takeAnswered(refusal)).toEqual(refusal);
+    expect(await takeAnswered(denial)).toEqual(denial);
 });
 
 it('does not connect to a path that would be truncated', async ({ skip }) => {

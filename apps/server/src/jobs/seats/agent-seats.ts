@@ -2,7 +2,6 @@ import { connect, type Socket } from 'node:net';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { saysCountsIsUnknown } from '../../output/legacy-wording.ts';
 import type { Purpose } from '../../remote/server-list.ts';
 import { readLines } from './agent-lines.ts';
 import { whyNoSocket } from './agent-socket-path.ts';
@@ -20,8 +19,11 @@ const retryMsMax = 5_000;
 /** Refusals by the agent itself. The servers may still have free seats. */
 const agentRefusals: ReadonlySet<string> = new Set(['AGENT_STOPPING', 'AGENT_BUSY']);
 
-/** Whether the agent is a version before `counts`, which names the key as unknown. */
-const isTooOld = ({ code, message }: Refusal): boolean => code === 'INVALID_REQUEST' && saysCountsIsUnknown(message);
+/** The command has checked its request, so an agent that can't read it is probably of another release. */
+function withRestartAdvice(refusal: Refusal): Refusal {
+  if (refusal.code !== 'INVALID_REQUEST' || refusal.feature !== undefined) return refusal;
+  return { ...refusal, message: `${refusal.message} If lic was upgraded after the agent started, restart the agent.` };
+}
 
 /** A line that the agent sends (docs/reference/commands.md, The agent's messages). */
 type AgentLine =
@@ -57,8 +59,7 @@ export async function takeFromAgent(
         held = new AgentSeats(socket, line.grants ?? [line.grant]);
         resolve(held);
       } else if (agentRefusals.has(line.code)) reject(noAgent(path, line.message));
-      else if (isTooOld(line)) reject(noAgent(path, 'it is too old to support per-feature counts'));
-      else resolve(line);
+      else resolve(withRestartAdvice(line));
     };
     readObjects<AgentLine>(socket, take);
     socket.on('close', () => {

@@ -1,6 +1,5 @@
 import type { ClientOptions } from '@lic/client';
 import { runtime } from '@lic/runtime';
-import { saysBookIsUnknown } from '../../output/legacy-wording.ts';
 import { clientOfServers, type Routed } from '../../remote/routed-clients.ts';
 import { heldOrRefused, requestsOf } from './client-seats.ts';
 import { jobRuntime } from './job-runtime.ts';
@@ -33,9 +32,7 @@ export function bookingSource(
       const requests = requestsOf(wanted).map((request) => ({ ...request, ...terms?.[request.feature] }));
       const how = { key, takeOver: takeOver && isFirst, wait, signal, onQueued };
       isFirst = false;
-      const outcome = await heldOrRefused(() => client.book(requests, how), signal);
-      if (!('granted' in outcome) || !saysBookIsUnknown(outcome.message)) return outcome;
-      return { ...outcome, message: 'The servers are too old for bookings: upgrade all of them to 0.3.0 or later.' };
+      return await heldOrRefused(() => client.book(requests, how), signal);
     },
     [Symbol.asyncDispose]: () => client.close(),
   };

@@ -44,7 +44,7 @@ it.each([
   );
 });
 
-it('lists the counts in a request only if they differ, since older agents refuse the list', () => {
+it('lists the counts in a request only if they differ', () => {
   const features = ['a', 'b'];
   expect(seatRequestOf(...parsed('--feature a --count 2 --feature b --count 2'))).toEqual({ features, count: 2 });
   expect(seatRequestOf(...parsed('--feature a --count 1 --feature b --count 2'))).toEqual({

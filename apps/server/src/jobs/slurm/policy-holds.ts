@@ -1,6 +1,6 @@
 import { runtime } from '@lic/runtime';
 import { SerialQueue, sleep } from '@lic/runtime/internal/async';
-import { readHoldComment } from '../../output/legacy-wording.ts';
+import { readHoldComment } from '../../output/stored-wording.ts';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';
 import { ownComment, writeComment } from './job-comment.ts';
@@ -177,13 +177,13 @@ export class PolicyHolds {
     this.#parts.log(`array ${array}: ArrayTaskThrottle is now ${tasksMax}, because of the policy`);
   }
 
-  /** Undefined if some servers are too old to say. */
+  /** Undefined if a license belongs to none of the configured vendors. */
   async #demands(client: PolicyClient, seats: JobRequest['seats']): Promise<readonly Demand[] | undefined> {
     const demands: Demand[] = [];
     for (const [name, wanted] of Object.entries(seats)) {
       const license = licenseOf(name, this.#parts.config.vendors);
-      const available = license && (await this.#parts.seats.get(license.vendor)!.forClient(license, client));
-      if (available === undefined) return undefined;
+      if (license === undefined) return undefined;
+      const available = await this.#parts.seats.get(license.vendor)!.forClient(license, client);
       demands.push({ ...available, name, wanted });
     }
     return demands;

@@ -24,15 +24,10 @@ export async function seatsToOffer(
     license,
     nodes.map((host) => ({ host })),
   );
-  if (onNodes === undefined) {
-    // Servers of 0.3.0 don't say whose the seats are, and they may be the cluster's.
-    const unreserved = sources.map(({ pool, price }) => ({ pool: { ...pool, reserved: 0 }, price }));
-    return availableSeats(license.feature, unreserved).free;
-  }
   const forAnybody = onNodes.reduce((most, { free }) => Math.max(most, free), 0);
   const bestNode = nodes[onNodes.findIndex(({ free }) => free === forAnybody)] ?? '';
   const owners = new Map(pending.map((job) => [`${job.user} ${job.account}`, identityOf(job, bestNode)]));
-  const forOwners = (await seats.forClients(license, [...owners.values()])) ?? [];
+  const forOwners = await seats.forClients(license, [...owners.values()]);
   return forOwners.reduce((most, { free }) => Math.max(most, free), forAnybody);
 }
 

@@ -4,7 +4,7 @@ import type { StatusReport } from '@lic/protocol';
 import { queryLimits } from '@lic/protocol/internal';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { connect, describeFailure, isTokenRefused, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
+import { connect, describeFailure, isTokenRefused, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';
 import type { JobRequest } from './job-files.ts';
@@ -27,7 +27,7 @@ export class VendorSeats {
   readonly #access: Access;
   readonly #queue = new SerialQueue();
   /** The tasks of an array all have the same question. */
-  readonly #answers = new Map<string, Promise<AvailableSeats | undefined>>();
+  readonly #answers = new Map<string, Promise<AvailableSeats>>();
   #connection: ServerConnection | undefined;
   #attempts = 0;
   #pools: StatusReport['pools'] = [];
@@ -79,24 +79,19 @@ export class VendorSeats {
   }
 
   /** Like {@link forClients}, for one client. The answer is kept until the next refresh. */
-  forClient(license: SlurmLicense, client: PolicyClient): Promise<AvailableSeats | undefined> {
+  forClient(license: SlurmLicense, client: PolicyClient): Promise<AvailableSeats> {
     const key = JSON.stringify([license, client]);
-    const answer = this.#answers.get(key) ?? this.forClients(license, [client]).then((all) => all?.[0]);
+    const answer = this.#answers.get(key) ?? this.forClients(license, [client]).then(([seats]) => seats!);
     this.#answers.set(key, answer);
     return answer;
   }
 
-  /** The seats for each client. Undefined if the servers are too old to say. */
-  async forClients(license: SlurmLicense, clients: readonly PolicyClient[]): Promise<AvailableSeats[] | undefined> {
+  /** The seats for each client. */
+  async forClients(license: SlurmLicense, clients: readonly PolicyClient[]): Promise<AvailableSeats[]> {
     const sources = this.sources(license);
     const rules = new Map<string, Rules>();
-    try {
-      for (const feature of new Set([license.feature, ...sources.map(({ pool }) => pool.feature)]))
-        rules.set(feature, await this.#rules(feature, clients));
-    } catch (error) {
-      if (isUnknownCommand(unwrapped(error))) return undefined;
-      throw error;
-    }
+    for (const feature of new Set([license.feature, ...sources.map(({ pool }) => pool.feature)]))
+      rules.set(feature, await this.#rules(feature, clients));
     return clients.map((_, at) =>
       availableSeats(license.feature, sources, new Map([...rules].map(([feature, rows]) => [feature, rows[at]]))),
     );
@@ -126,7 +121,7 @@ export class VendorSeats {
         } catch (error) {
           this.#connection?.close();
           this.#connection = undefined;
-          if (this.#attempts === lastAttempt || isUnknownCommand(unwrapped(error))) throw error;
+          if (this.#attempts === lastAttempt) throw error;
         }
       }
     });

@@ -16,7 +16,6 @@ import { plain, print } from '../../output/print.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { userName } from '../../system/own-user.ts';
-import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { notResponding, openingDelayNote } from '../setup/start-command.ts';
 import { isReplacing, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
@@ -61,8 +60,6 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
     });
   const list = usersAddresses(servers, report).join();
   const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
-  const ownName = servers.find(({ key }) => key === server.identity.publicKey)?.name;
-  const isOutdated = report.servers.some(({ name, version }) => name === ownName && version !== productVersion);
   const hasSecret = existsSync(secret);
   const delayNote = hasMoved ? delayAfterMove : openingDelayNote;
   const whereSecretIs = hasMoved
@@ -73,9 +70,6 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
     record.pulls === true
       ? 'This server pulls renewals from the vendor automatically. To turn that off, rerun the command with --no-pull.'
       : 'This server does not pull renewals automatically. Fetch them with `lic license pull`, or rerun the command with --pull.',
-    ...(record.pulls === true && isOutdated
-      ? ['The server is still running an earlier version of lic. Restart the server so that it can pull renewals.']
-      : []),
     `Serving the license for ${license.licensee} on TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [delayNote]),
     'Give your users:',

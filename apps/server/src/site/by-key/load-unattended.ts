@@ -5,7 +5,6 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { whyNotUnattended } from '@lic/vendor/internal';
 import { changeBy, pulledPath } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
-import { withoutConfirmationAdvice } from '../../output/legacy-wording.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
 import { dueTimeMs } from './due-time.ts';
 import type { OwnServer } from './own-server.ts';
@@ -90,5 +89,5 @@ export function isRefusal(error: unknown): error is LicError {
 
 /** The reason of a refusal, without the parts that are meant for the sender of a request. */
 export function refusalText({ message, details: { consequence } }: LicError): string {
-  return typeof consequence === 'string' ? consequence : withoutConfirmationAdvice(message);
+  return typeof consequence === 'string' ? consequence : message;
 }

@@ -26,9 +26,9 @@ const recordSchema = z.object({
   joinedBy: z.string().optional(),
   /** This server was configured in place of another, and `lic setup` has not seen it get a vote. */
   isTakingOver: z.boolean().optional(),
-  /** Only 0.6.0 writes this, while a server waits to join. */
+  /** Records of 0.6.0 have this while a server waits to join. */
   joinSteps: z.array(z.string()).optional(),
-  /** The server pulls by itself. Absent up to 0.5.0, which ignores it. */
+  /** The server pulls by itself. Absent in records up to 0.5.0. */
   pulls: z.boolean().optional(),
 });
 

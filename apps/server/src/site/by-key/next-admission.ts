@@ -19,7 +19,7 @@ export type Newcomer = Pick<LicenseServer, 'address' | 'key'>;
  * - `unknownKey`: the vendor's last file does not name it.
  * - `singleServer`: a single server is in force or in that file, and no single server admits another.
  * - `newTriad`: that file has none of the servers in force, and no file leads there.
- * - `severalAtOnce`: that file has several new servers, and the service offers none in between, as up to 0.6.0.
+ * - `severalAtOnce`: that file has several new servers, and the service offers none in between.
  */
 export type AdmissionRefusal = 'unknownKey' | 'singleServer' | 'newTriad' | 'severalAtOnce';
 
@@ -59,7 +59,7 @@ export function nextAdmission(inForce: InForce, answer: ServerAnswer<'pull'>, ke
   if (present !== undefined) return { kind: 'alreadyIn', server: present, remaining };
   if (last.length === 1) return { kind: 'refused', reason: 'singleServer' };
 
-  // A service up to 0.6.0 has no `next`, but its last file will do if only one server changes.
+  // The service offers no `next` to the servers of a former sale. The last file will do if only one server changes.
   const license = answer.next ?? answer.license;
   const offered = serversIn(license);
   const [joins, ...more] = without(offered, servers);

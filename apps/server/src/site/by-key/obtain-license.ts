@@ -7,6 +7,7 @@ import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { readServerConfig } from '../../config/server-config.ts';
 import { type IdentityFile, identityName, loadOrMakeIdentity, readIdentity } from '../../keys/key-files.ts';
+import { officeTooOld } from '../../remote/office-release.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
@@ -39,7 +40,6 @@ export interface SetupTask extends VendorRoute {
 export type TimedSale = ServerAnswer<'sale'> & {
   readonly clockOffsetMs: number;
   readonly isHosted?: boolean;
-  readonly checksLedgerVersion?: boolean | undefined;
 };
 
 /** The first request to the vendor. Throws `ACTIVATION_UNAVAILABLE` if it fails, while later outages are waited out. */
@@ -53,8 +53,10 @@ export async function askForSale(task: SetupTask): Promise<TimedSale> {
 async function hostedSale(task: SetupTask, refusal: unknown) {
   if (!isLicError(refusal, 'LICENSE_KEY_WRONG_KIND')) throw refusal;
   const sale = await callForMove(task, 'moveSale', { key: task.key }).catch((error: unknown) => {
-    throw isLicError(error, 'NOT_FOUND') || isLicError(error, 'LICENSE_KEY_WRONG_KIND') ? refusal : error;
+    if (isLicError(error, 'NOT_FOUND')) throw officeTooOld(task.url, error);
+    throw isLicError(error, 'LICENSE_KEY_WRONG_KIND') ? refusal : error;
   });
+  if (!sale.isIssued && sale.checksLedgerVersion !== true) throw officeTooOld(task.url);
   return { ...sale, isHosted: true };
 }
 

@@ -71,19 +71,13 @@ interface Question extends Pick<ServerBody<'pull'>, 'vendor' | 'inForce' | 'join
   readonly record: SetupRecord;
 }
 
-/** Sends a pull. The answer of a service up to 0.6.0 has only the last file. */
+/** Sends a pull. */
 export async function askVendor(
   { identity }: OwnServer,
   { vendor, record, inForce, joining }: Question,
 ): Promise<ServerAnswer<'pull'>> {
-  const fields = { vendor, customer: record.customer, atMs: runtime.now() };
-  try {
-    return await callVendor(record, 'pull', await withProof('pull', { ...fields, inForce, joining }, identity));
-  } catch (error) {
-    // A service up to 0.6.0 refuses these fields, and a later one a malformed key. Any other fault is refused again.
-    if (!isLicError(error, 'REQUEST_INVALID')) throw error;
-    return await callVendor(record, 'pull', await withProof('pull', fields, identity));
-  }
+  const fields = { vendor, customer: record.customer, atMs: runtime.now(), inForce, joining };
+  return callVendor(record, 'pull', await withProof('pull', fields, identity));
 }
 
 async function decisionIn(

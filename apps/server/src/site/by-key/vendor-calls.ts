@@ -3,7 +3,8 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';
 import { type MoveAnswer, type MoveBody, type MoveCall, moveCalls } from '@lic/vendor/internal';
-import type * as z from 'zod';
+import * as z from 'zod';
+import { officeTooOld } from '../../remote/office-release.ts';
 import { resolveProxy } from '../../remote/server-list.ts';
 
 /** The way to a vendor's service. */
@@ -34,20 +35,19 @@ export function laterProxy(options: { readonly proxy?: string | undefined }, sav
   return { proxy: named?.trim() || undefined, isSiteProxy: undefined };
 }
 
-/** Posts a request. Throws the service's refusal, or `ACTIVATION_UNAVAILABLE`. */
+/** Posts a request. Throws the service's refusal, `OFFICE_TOO_OLD` or `ACTIVATION_UNAVAILABLE`. */
 export function callVendor<Call extends ServerCall>(
   route: VendorRoute,
   call: Call,
   body: ServerBody<Call>,
 ): Promise<ServerAnswer<Call>> {
-  // A service up to 0.5.0 lacks that path.
-  const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', ...(call === 'replace' ? ['NOT_FOUND'] : [])];
+  const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED'];
   // Every call may be repeated, but pulls have pauses of their own.
   const repeats = call === 'pull' ? undefined : {};
   return post(route, { path: serverCalls[call].path, body, codes, repeats }, (text) => answerIn(call, text));
 }
 
-/** As {@link callVendor}, for a move out of hosted seats. A service without moves answers `NOT_FOUND`. */
+/** As {@link callVendor}, for a move out of hosted seats. */
 export function callForMove<Call extends MoveCall>(
   route: VendorRoute,
   call: Call,
@@ -62,15 +62,27 @@ export function callForMove<Call extends MoveCall>(
   );
 }
 
+/** What a service of any release says about a sale. `lic setup` asks for that before it changes anything. */
+const saleOfAnyRelease = z.object({ vendor: z.string(), nowMs: z.number() });
+
 async function post<Answer>(
   { url, proxy, isSiteProxy, onProxy }: VendorRoute,
   request: Pick<Parameters<typeof postToVendor>[0], 'path' | 'body' | 'codes' | 'repeats'>,
   read: (text: string) => Answer | undefined,
 ): Promise<Answer> {
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };
-  const answer = read(await postToVendor({ url, ...request, ...way, onProxy }));
+  const text = await postToVendor({ url, ...request, ...way, onProxy }).catch((error: unknown) => {
+    throw refusesEveryPull(error) ? officeTooOld(url, error) : error;
+  });
+  const answer = read(text);
   if (answer !== undefined) return answer;
+  if (parsed(saleOfAnyRelease, text) !== undefined) throw officeTooOld(url);
   throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not appear to be a vendor's service.`);
+}
+
+/** A refusal names the fields at fault. `inForce` has keys from a license, so only a service that lacks it names it. */
+function refusesEveryPull(error: unknown): boolean {
+  return isLicError(error, 'REQUEST_INVALID') && error.message.includes('inForce');
 }
 
 /** Makes an attempt of `waitFor`, for which an outage of the service is a reason to wait. */

@@ -24,16 +24,16 @@ const tables: Readonly<Record<SummaryTable, Table>> = {
   periods: {
     columns: `feature version period ${use} fullHours seatHours licensed units pool`,
     rows: (usage) =>
-      seriesOf(usage).flatMap(({ periods = [], feature, version, pool }) =>
+      usage.features.flatMap(({ periods = [], feature, version, pool }) =>
         periods.map((one) => ({ feature, version, pool: pool?.feature, ...one })),
       ),
   },
-  heat: { columns: 'feature version weekday hour mean peak', rows: (usage) => seriesOf(usage).flatMap(hoursOf) },
+  heat: { columns: 'feature version weekday hour mean peak', rows: (usage) => usage.features.flatMap(hoursOf) },
   users: {
     columns: 'feature user hosts grants seatMs longestMs seatHours longestHours units pool',
     rows: ({ users }) => users,
   },
-  groups: { columns: 'feature group users grants seatHours units pool', rows: ({ groups = [] }) => groups },
+  groups: { columns: 'feature group users grants seatHours units pool', rows: ({ groups }) => groups },
   projects: { columns: 'feature project users grants seatMs seatHours units pool', rows: ({ projects }) => projects },
   groupCosts: { columns: 'group feature part cost currency', rows: ({ costs }) => costRows(costs, 'group') },
   projectCosts: { columns: 'project feature part cost currency', rows: ({ costs }) => costRows(costs, 'project') },
@@ -42,7 +42,7 @@ const tables: Readonly<Record<SummaryTable, Table>> = {
   units: { columns: 'feature version used', rows: ({ units }) => units },
   longHolds: {
     columns: 'user feature version pool kind blocked holds overnight longestHours lastAt rule',
-    rows: ({ longHolds = [] }) => longHolds,
+    rows: ({ longHolds }) => longHolds,
   },
 };
 
@@ -83,14 +83,9 @@ function linesOf(columns: readonly string[], rows: readonly Row[]): string[] {
   return [`\uFEFF${csvRow(columns)}`, ...rows.map(lineOf)];
 }
 
-type Series = Pick<Usage['pools'][number], 'feature' | 'version' | 'periods' | 'heat'> & Pick<FeatureUse, 'pool'>;
-
-/** Servers before 0.2.0 send only pools. */
-const seriesOf = ({ features, pools }: Usage): readonly Series[] => features ?? pools;
-
 const amountOf = (cents: number | undefined) => (cents === undefined ? undefined : cents / 100);
 
-function featureRows({ features = [], costs }: Usage): Row[] {
+function featureRows({ features, costs }: Usage): Row[] {
   const priced = new Map(costs?.features.map((cost) => [`${cost.feature} ${cost.version}`, cost]));
   return features.map(({ pool, named, units, waited, denied, advice, sizing, ...row }) => {
     const cost = pool === undefined ? priced.get(`${row.feature} ${row.version}`) : undefined;
@@ -135,7 +130,7 @@ function costRows(costs: Costs | undefined, payer: 'group' | 'project'): Row[] {
   return [...used, ...unused].map((row) => ({ ...row, currency: costs.currency }));
 }
 
-function hoursOf({ feature, version, heat }: Series): Row[] {
+function hoursOf({ feature, version, heat }: FeatureUse): Row[] {
   return (heat?.mean ?? []).flatMap((hours, day) =>
     hours.map((mean, hour) => ({
       feature,

@@ -11,7 +11,7 @@ const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const nightMs = 3 * hourMs;
 
 /** Who kept seats for long while others got none: a row for each user, feature and kind, the most requests first. */
-export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): NonNullable<Usage['longHolds']> {
+export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): Usage['longHolds'] {
   const nightOf = nightsIn(new Zone(zone));
   const borrowLimits = borrowLimitsOf(rows);
   return rows

@@ -23,9 +23,6 @@ export const summaryRowsMax = 2_000;
 /** The percentage of requests that should get a seat at once. */
 const defaultTarget = 99;
 
-/** A summary with the lists that servers before 0.2.0 don't send. */
-export type Figures = Usage & { features: FeatureUse[]; groups: NonNullable<Usage['groups']> };
-
 /** What a summary shows of a tally. */
 export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer'> & {
   /** Receives the model of demand of each floating pool that is listed. */
@@ -36,7 +33,7 @@ export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' |
 export const needsSeries = ({ feature, detail }: FigureOptions): boolean => (feature ?? detail) !== undefined;
 
 /** Derives all figures of a summary. Call it once for a tally. */
-export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions): Figures {
+export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions): Usage {
   const { recorded, totals } = tally;
   const { feature, features, zone = 'UTC', detail, target = defaultTarget } = options;
   const all = rowsOf(tally);
@@ -74,10 +71,10 @@ export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions):
 }
 
 /** Keeps the first rows of each list. */
-export function cutRows(figures: Figures): Figures {
+export function cutRows(figures: Usage): Usage {
   const lists = ['features', 'pools', 'users', 'groups', 'projects', 'denials', 'units', 'longHolds'] as const;
-  const long = lists.filter((name) => (figures[name]?.length ?? 0) > summaryRowsMax);
-  const first = Object.fromEntries(long.map((name) => [name, figures[name]?.slice(0, summaryRowsMax)]));
+  const long = lists.filter((name) => figures[name].length > summaryRowsMax);
+  const first = Object.fromEntries(long.map((name) => [name, figures[name].slice(0, summaryRowsMax)]));
   return { ...figures, ...first, cut: long.length > 0 };
 }
 

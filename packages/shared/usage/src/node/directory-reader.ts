@@ -1,9 +1,10 @@
 import { parseUsageLine } from '@lic/core/internal';
+import type { Usage } from '@lic/protocol/api';
 import { queryLimits } from '@lic/protocol/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { curveOf, curvesOf, stepsOver } from '../figures/curves.ts';
 import { rowsOf } from '../figures/rows.ts';
-import { cutRows, type Figures, figuresOf, needsSeries } from '../figures/usage-figures.ts';
+import { cutRows, figuresOf, needsSeries } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import { FewerSeatsByPool } from '../queries/fewer-seats.ts';
 import { TablePages } from '../queries/table-pages.ts';
@@ -33,7 +34,7 @@ export interface ReplayQuery extends RecordContext {
 
 /** A {@link UsageReader} that has all methods. */
 export interface DirectoryReader extends Required<Omit<UsageReader, 'estimate'>> {
-  summary(query: SummaryQuery): Promise<Figures>;
+  summary(query: SummaryQuery): Promise<Usage>;
   /**
    * Visits the records of a time in order, without reading the files before it. First come the license, the policy, the
    * grants and the waits that were in force at the start of its first file, then that file's earlier records.

@@ -1,4 +1,5 @@
-import { cutRows, type Figures, figuresOf } from '../figures/usage-figures.ts';
+import type { Usage } from '@lic/protocol/api';
+import { cutRows, figuresOf } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
@@ -29,7 +30,7 @@ export class CapacityReport {
   }
 
   /** Finishes the report. Call it once, after the last record. */
-  end(): Figures {
+  end(): Usage {
     const figures = figuresOf(this.#tracker.end(this.#query.nowMs), this.span, this.#query);
     this.#fewer?.addTo(figures);
     return this.#query.isWhole === true ? figures : cutRows(figures);

@@ -47,7 +47,7 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
     'under an earlier, lower count',
   ],
   ['of tokens', { kind: 'tokens', ...sized(80, 14, 15), ...short }, 'buy 15 SHORT', 'With 10 tokens'],
-  ['in a summary of 0.3.0', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'peaked at 13 seats'],
+  ['without a sizing', { peak: 10, demand: 13, ...short }, 'buy 13 SHORT', 'peaked at 13 seats'],
   [
     'of a full token pool',
     { kind: 'covered', peak: 6, seatMs: 2_064, pool: { ...pool, seatMs: 6_428 }, ...short },

@@ -19,7 +19,7 @@ const renewalMs = 90 * dayMs;
  */
 export function advise(usage: Usage, prices?: PriceList): Usage {
   const evidenceOf = evidenceIn(usage);
-  const features = (usage.features ?? [])
+  const features = usage.features
     .map((use): Advised => {
       const evidence = evidenceOf(use);
       const recommendation = recommend(use, evidence);
@@ -32,7 +32,7 @@ export function advise(usage: Usage, prices?: PriceList): Usage {
   return { ...usage, features, ...(prices && { costs: costsOf(usage, prices) }) };
 }
 
-function evidenceIn({ features = [], denials, to }: Usage): (use: FeatureUse) => Evidence {
+function evidenceIn({ features, denials, to }: Usage): (use: FeatureUse) => Evidence {
   const versions = new Map<string, FeatureUse[]>();
   const served = new Map<string, string[]>();
   for (const use of features)

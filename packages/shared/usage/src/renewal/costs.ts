@@ -28,7 +28,7 @@ export const centsPerMonth = ({ amount, per }: Price): number => (100 * amount) 
 export function costsOf(usage: Usage, prices: PriceList): Costs {
   const span = { fromMs: Date.parse(usage.from ?? ''), toMs: Date.parse(usage.to ?? '') };
   const months = monthsOf(span, new Zone(usage.zone));
-  const own = (usage.features ?? []).filter(({ kind }) => kind !== 'covered');
+  const own = usage.features.filter(({ kind }) => kind !== 'covered');
   const features = own.flatMap((use) => {
     const price = priceFor(prices, use);
     return price === undefined ? [] : [selectedPart(costOf(use, price, { months, toMs: span.toMs }), usage)];
@@ -41,7 +41,7 @@ export function costsOf(usage: Usage, prices: PriceList): Costs {
     cents: sum(features.map(({ cents }) => cents)),
     unusedCents: sum(features.map(({ unusedCents }) => unusedCents)),
     features: features.sort(byCents),
-    groups: payersOf(used, usage.groups ?? [], ({ group }) => group),
+    groups: payersOf(used, usage.groups, ({ group }) => group),
     projects: payersOf(used, usage.projects, ({ project }) => project),
     unpriced: own.filter((use) => !priceFor(prices, use)).map(({ feature, version }) => ({ feature, version })),
   };
@@ -69,7 +69,7 @@ function costOf(
 }
 
 /** A summary of some features of a suite or token pool has only their share of its cost. */
-function selectedPart(cost: Costs['features'][number], { features = [], projects }: Usage): Costs['features'][number] {
+function selectedPart(cost: Costs['features'][number], { features, projects }: Usage): Costs['features'][number] {
   if (!features.some(({ pool }) => pool?.feature === cost.feature)) return cost;
   const isOfPool = ({ feature, pool = feature }: Share) => pool === cost.feature;
   const wholeMs = sum(features.filter((use) => !use.pool && use.feature === cost.feature).map(({ seatMs }) => seatMs));

@@ -40,7 +40,7 @@ export class SeatEstimate {
   readonly #gauges = new Gauges([]);
 
   /** @param usage The summary of all features in the period. */
-  constructor({ from, to, features = [] }: Usage, asked: Asked) {
+  constructor({ from, to, features }: Usage, asked: Asked) {
     const span = { fromMs: Date.parse(from ?? ''), toMs: Date.parse(to ?? '') };
     const own = features.filter(({ feature }) => feature === asked.feature);
     const priceIn = new Map(own.map((use) => [rowKey(use.pool ?? use), use.pool?.price ?? 1]));

@@ -147,7 +147,7 @@ function floating(use: Counted, { isOnlyReserved }: Evidence): Finding {
     const range = sizing.range && { low: sizing.range.low, high: sizing.range.high };
     return [reasonOf(use, sizing), sizing.proposed.seats, sizingText(use, sizing) + rangeText(use, sizing), range];
   }
-  // A summary of 0.3.0 or earlier has only peaks.
+  // A pool without a model of its demand, such as a suite with named users, has only peaks.
   const count = Math.max(peak, use.demand ?? 0);
   const reason = count < licensed ? 'SPARE' : count === licensed ? 'ENOUGH' : peopleShort > 0 ? 'SHORT' : 'ABOVE_COUNT';
   return [reason, count, `Demand peaked at ${countText(count, unitOf(kind))}.`];

@@ -115,7 +115,7 @@ export class UsageReport {
 
 /** Puts the result of `usageSummary`, with `detail`, into the form of {@link UsageReport}. */
 export function usageSummaryOf(usage: Omit<Usage, 'skipped'>): UsageSummary {
-  const { from, to, incidents = [], features = [], waits } = usage;
+  const { from, to, incidents = [], features, waits } = usage;
   const zone = new Zone(usage.zone);
   const startOf = (period: string) => new Date(zone.startMs(period)).toISOString();
   const pools = usage.pools.map(({ feature, version, seats, periods = [], ...use }) => ({

@@ -25,6 +25,16 @@ export function denied(cause: keyof FeatureUse['denied'], people: number): Parti
 
 /** A summary of November. */
 export function summaryWith(fields: Partial<Usage>): Usage {
-  const lists = { pools: [], users: [], groups: [], projects: [], denials: [], waits: [], units: [] };
-  return { ...november, zone: 'UTC', ...lists, cut: false, skipped: 0, ...fields };
+  const lists = {
+    features: [],
+    longHolds: [],
+    pools: [],
+    users: [],
+    groups: [],
+    projects: [],
+    denials: [],
+    waits: [],
+    units: [],
+  };
+  return { ...november, zone: 'UTC', target: 99, ...lists, cut: false, skipped: 0, ...fields };
 }

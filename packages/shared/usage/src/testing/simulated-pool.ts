@@ -88,5 +88,5 @@ export function reportOn(requests: readonly Request[], seats: number, target: nu
             : { kind, grant: id, seats, inUse, ...common, ...(waits && atMs > request.atMs && { place: id }) };
     report.take(record);
   });
-  return advise(report.end()).features![0]!;
+  return advise(report.end()).features[0]!;
 }

@@ -20,11 +20,9 @@ export const noteWordings = {
   productsDiffer: ({ difference }: { difference: Difference }) =>
     `${differenceText(difference)}. All seats of that feature get the same terms.`,
   versionRises: ({ names }: { names: readonly string[] }) =>
-    `This order raises the licensed version of ${quoted(names)}. Seats in use, named users and consumed units carry over to the new version if all servers run a version of lic newer than 0.3.0.`,
+    `This order raises the licensed version of ${quoted(names)}. Seats in use, named users and consumed units carry over to the new version.`,
   unitsKeepVersion: ({ feature, version, count }: { feature: string; version: string; count: number }) =>
     `${count} units of "${feature}" stay at version ${version}, because they have their own counter.`,
-  /** `lic sign` prints the same sentence, so `@lic/core` has its words. */
-  refusedByOldReleases: ({ sentence }: { sentence: string }) => sentence,
   onlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
     `Only JavaScript products accept this file: the other client libraries need a license server to support ${terms.join(', ')}.`,
   desktopsOnlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>

@@ -235,13 +235,9 @@ export class OfficeDirectory extends OfficeStore {
     );
   }
 
-  /** Releases up to 0.4.0 use an office until each customer has a journal. */
   override assertMigrated(): void {
     if (this.#hasCustomerJournals()) return;
-    throw new LicError(
-      'ORDER_INVALID',
-      'License keys require a journal for each customer. Upgrade lic for all clerks, and run: lic office migrate',
-    );
+    throw new LicError('ORDER_INVALID', 'License keys require a journal for each customer. Run: lic office migrate');
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   type TimelineLoss,
   timelineLosses,
 } from '@lic/core';
-import { refusalByReleases, unpackFeatures } from '@lic/core/internal';
+import { unpackFeatures } from '@lic/core/internal';
 import { type Cause, inWords, refusal } from '../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
@@ -18,7 +18,7 @@ import type { CustomerHistory, Journal } from '../journal/journal.ts';
 import { grantsNothing, idsToRevoke, revokedConcerns } from './cancellation.ts';
 import { checkSteps } from './checks/check-steps.ts';
 import { cloneRemarks } from './clones.ts';
-import { type Concern, concern, concernsOf, distinct } from './concern.ts';
+import { type Concern, concern, concernsOf } from './concern.ts';
 import { type DesktopChange, desktopChange, fallOf, withTotalMachines } from './desktops.ts';
 import { Editions } from './editions.ts';
 import { featuresFor, lastDayIn } from './features.ts';
@@ -66,8 +66,8 @@ export interface IssuePlan {
   readonly before: readonly SeatTimeline[];
   /** The customer's seats of each feature from now on, with this order. */
   readonly after: readonly SeatTimeline[];
-  /** The customer's products from today on, before and after this order. An older office's plan lacks them. */
-  readonly products?: Readonly<Record<'before' | 'after', readonly ProductPeriod[]>>;
+  /** The customer's products from today on, before and after this order. */
+  readonly products: Readonly<Record<'before' | 'after', readonly ProductPeriod[]>>;
   /** The number of desktops from today on, before and after this order. Absent if neither is a sale for desktops. */
   readonly desktops?: DesktopChange;
   /** The last day of maintenance of each permanent feature that has any, before and after this order. */
@@ -262,7 +262,7 @@ function review(draft: Compared): IssuePlan {
 }
 
 function remarksOn(draft: Compared): { concerns: Concern[]; cautions: Cause[]; notes: Cause[] } {
-  const { steps, history, start, isCancelled, sale, licenses, losses, desktops, today } = draft;
+  const { steps, history, start, isCancelled, sale, losses, desktops, today } = draft;
   const other = (cause: Cause): Concern => concern('other', cause);
   const clone = cloneRemarks(draft);
   const effects = [
@@ -282,21 +282,10 @@ function remarksOn(draft: Compared): { concerns: Concern[]; cautions: Cause[]; n
     ...clone.concerns,
   ];
   if (isCancelled) return { concerns, cautions: [], notes: [...start.notes, ...clone.notes] };
-  // Every product that can open a license without servers knows its terms.
-  const refusals = licenses
-    .flatMap(({ terms }) => (terms.servers.length === 0 ? [] : (refusalByReleases(terms) ?? [])))
-    .map((sentence): Cause => ({ code: 'refusedByOldReleases', sentence }));
   return {
     concerns,
     cautions: [...(desktops === undefined ? [] : fallOf(desktops, dateOf(today))), ...cautionsOn(draft)],
-    notes: [
-      ...start.notes,
-      ...draft.featureNotes,
-      ...notesOn(draft),
-      ...moveNotes(draft),
-      ...distinct(refusals),
-      ...clone.notes,
-    ],
+    notes: [...start.notes, ...draft.featureNotes, ...notesOn(draft), ...moveNotes(draft), ...clone.notes],
   };
 }
 

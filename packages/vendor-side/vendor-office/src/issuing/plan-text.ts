@@ -69,7 +69,6 @@ export function describeMachines({ sale, isHosted }: Pick<IssuePlan, 'sale' | 'i
 
 /** What the vendor sells. The blocks of the features say what these products grant. */
 function productBlocks({ products, before, licenses }: IssuePlan, reader: Reader): Block[] {
-  if (products === undefined) return [];
   // A trial lasts from its first use, so its products have no end, although they are not permanent.
   const isTrial = licenses[0]?.terms.features[0]?.days !== undefined;
   const commonEnd = isTrial ? null : undefined;

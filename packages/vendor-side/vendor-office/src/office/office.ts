@@ -121,8 +121,8 @@ export class Office {
   }
 
   /**
-   * Gives each customer of an older office a journal, so that an order no longer reads the whole office. Releases up to
-   * 0.4.0 then refuse the office. It may be interrupted and repeated, and returns whether anything was left to do.
+   * Gives each customer of an office with a single journal its own, so that an order no longer reads the whole office.
+   * It may be interrupted and repeated, and returns whether anything was left to do.
    *
    * @throws `JOURNAL_INVALID` or `OFFICE_BUSY`.
    */

@@ -71,7 +71,7 @@ describe('keys', () => {
     expect((await shop.activate('😀'.repeat(500), { key, hostId })).token.length).toBeLessThan(1000);
   });
 
-  it('an office that earlier releases still use asks for the migration', async () => {
+  it('an office with a single journal asks for the migration', async () => {
     await using sample = await SampleOffice.make({ isMigrated: false });
     await sample.first({ studio: 1 });
     const [sales, asked] = [new Sales(sample.office), refusal('ORDER_INVALID', 'lic office migrate')];

@@ -130,7 +130,7 @@ function adviceFor(actual: Sale['kind'] | undefined, expected: Sale['kind']): st
     return 'This license key is for license servers. An administrator uses it with `lic setup`.';
   if (actual === 'desktops') return 'This license key is for desktops. Enter it in the product.';
   return expected === 'servers'
-    ? "This license key is for hosted seats, so there is no server to set up. Enter the key in the product. To move the seats to your own servers, run `lic setup` from a version newer than 0.6.0. You will need network access and your first administrator's secret."
+    ? "This license key is for hosted seats, so there is no server to set up. Enter the key in the product. To move the seats to your own servers, run `lic setup` with network access and an administrator's secret."
     : 'This license key is for hosted seats, which this version of the product does not support. Update the product.';
 }
 

@@ -19,10 +19,7 @@ export const registrationSchema = z
     servers: addresses.refine((all) => new Set(all.map(endpointOf)).size === all.length, 'expected each server once'),
     rank: z.int().min(1),
     hostId: hostIdSchema.optional(),
-    /**
-     * The other ranks at which this machine finds no server of the license, so that their machines may ask too. A service
-     * takes this field only if its answer to `sale` has `identities`.
-     */
+    /** The other ranks at which this machine finds no server of the license, so that their machines may ask too. */
     silentRanks: z.array(z.int().min(1)).max(licenseLimits.serversMax).optional(),
     /** A random id of this run of `lic setup`, which tells a command that is still waiting from a restarted one. */
     run: z.string().regex(/^[\w-]{16,64}$/, 'expected a random id in base64url'),
@@ -53,7 +50,7 @@ export const serverCalls = {
       servers: addresses.describe(
         'the servers in the license, or those in the latest registration if there is no license yet',
       ),
-      identities: z.array(z.string()).optional().describe("the identity keys of the license's servers, by rank"),
+      identities: z.array(z.string()).describe("the identity keys of the license's servers, by rank"),
       moveId: z.string().optional().describe('the id of the move from hosted seats to on-premises servers, if any'),
     }),
   },
@@ -95,7 +92,7 @@ export const serverCalls = {
       atMs: z.int(),
       /**
        * The identity keys of the license that is in force at the server. With them, a server that the vendor has replaced
-       * gets an answer instead of `NEEDS_CLERK`. A service up to 0.6.0 refuses this field with `REQUEST_INVALID`.
+       * gets an answer instead of `NEEDS_CLERK`.
        */
       inForce: z.array(licenseServerSchema.shape.key).max(licenseLimits.serversMax).optional(),
       /** With `inForce`: the key that `next` should bring in, if the last file has several new ones. */

@@ -37,7 +37,10 @@ export const moveCalls = {
     answer: serverCalls.sale.answer.extend({
       customer: customerIdSchema,
       label: z.string(),
-      checksLedgerVersion: z.boolean().optional().describe('whether `move` accepts `ledgerVersionMax`'),
+      checksLedgerVersion: z
+        .boolean()
+        .optional()
+        .describe('`move` accepts `ledgerVersionMax`; absent once the move is signed'),
       trial: z
         .object({ addresses: z.array(z.string()), access, vendorKeys: z.array(z.string()) })
         .optional()

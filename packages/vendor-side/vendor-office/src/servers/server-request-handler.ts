@@ -153,7 +153,7 @@ export class ServerRequestHandler {
     if (departure?.own.isHosted === true) throw notNamed();
     // A full disk must not keep a server from learning that it was replaced. Its next pull is recorded instead.
     if (departure !== undefined) await new ReplacedServers(this.#store).notePull(departure).catch(() => undefined);
-    // A server up to 0.6.0 would take any answer for the latest file.
+    // Without `inForce`, the answer has no `replaced`, so its file would be taken for the latest.
     if (!isNamed && (departure === undefined || inForce === undefined)) throw notNamed();
     if (sale.hasEnded) throw saleEnded();
     await this.#assertNotTakenOver(state, identity);

@@ -220,7 +220,7 @@ it('notes that the file of a moved single server still serves, and shows its pul
   const written = await stat(path);
   await office.pull(1, [1]);
   expect(await stat(path)).toMatchObject({ ino: written.ino, mtimeMs: written.mtimeMs });
-  // A server of 0.6.0 is refused, but is seen all the same.
+  // A pull without `inForce` is refused, but is seen all the same.
   office.sample.today = '2026-01-13';
   await office.pull(1);
   expect(await shown()).toMatchObject([{ address: address(1), replacedOn: '2026-01-11', pulledOn: '2026-01-13' }]);

@@ -198,7 +198,7 @@ export abstract class OfficeStore implements AsyncDisposable {
     return false;
   }
 
-  /** Throws `ORDER_INVALID` if older releases still use this store, because they would misread a sale. */
+  /** Throws `ORDER_INVALID` if the store has a single journal, which can't hold sales. */
   assertMigrated(): void {}
 
   /**

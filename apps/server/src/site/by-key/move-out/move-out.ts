@@ -38,8 +38,7 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
   const ownRank = await firstRank(task, sale, server);
   const fields = { licSetup: 1, key: task.key, ...ownRank, hostId: server.hostId, run: newRunId() } as const;
   const signers = { server, administrator: await adminKeyOf(secret) };
-  // A service of version 0.7.0 refuses this field.
-  const ledgerVersionMax = sale.checksLedgerVersion === true ? ledgerVersions.max : undefined;
+  const ledgerVersionMax = ledgerVersions.max;
   const { vendor } = sale;
   const { rank } = ownRank;
   // No clerk can accept a move before rank 1 has registered.

@@ -20,7 +20,7 @@ export function tryHostedServer(task: SetupTask, secret: string): Promise<Progre
 
   async function attempt(): Promise<Progress | string> {
     const { trial } = await callForMove(task, 'moveSale', { key: task.key });
-    // The move is accepted already, or the service is of version 0.7.0.
+    // The move is accepted already.
     if (trial === undefined) return { rank: 1 };
     const outcome = await new HostedServer({ ...trial, vendorKey: trial.vendorKeys }, secret, task).askRole();
     const verdict = planAfterTrial(outcome, runtime.monotonic() - startedAtMs);

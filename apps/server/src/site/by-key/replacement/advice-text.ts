@@ -6,7 +6,6 @@ import { pluralForm } from '@lic/interfaces/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
-import type { IdentityFile } from '../../../keys/key-files.ts';
 import { typedCommand } from '../../../system/own-command.ts';
 import { firstService, managedServiceOf, serviceOf } from '../../../system/services/standard-place.ts';
 import { services } from '../../../system/services/this-system.ts';
@@ -14,7 +13,6 @@ import { quoted } from '../../../system/shell-words.ts';
 import { addressServers } from '../../setup/server-addresses.ts';
 import { startCommand } from '../../setup/start-command.ts';
 import { vendorKeyPath } from '../local-site.ts';
-import type { OwnRank } from '../own-rank.ts';
 import type { Advice } from './steps.ts';
 
 /** Where this vendor's files are. The printed commands assume the same paths on the other machines. */
@@ -153,27 +151,4 @@ export function addressChange(server: Pick<LicenseServer, 'name' | 'address'>): 
     `  - name: ${server.name}`,
     `    addresses: [${addresses.map((one) => (one.includes('[') ? `"${one}"` : one)).join(', ')}]`,
   ];
-}
-
-/** How to send a request by mail, since a service up to 0.5.0 takes none. */
-export function adviceByMail(
-  { servers, rank }: OwnRank,
-  { licensed, identity }: { readonly licensed: readonly string[]; readonly identity: IdentityFile },
-  { config, dir }: Layout,
-): string {
-  const directory = dirname(identity.path);
-  const words = ['--identity', directory, '--address', servers[rank - 1] ?? '', '-o', join(directory, 'request.json')];
-  const request = `${typedCommand()} request ${words.map(quoted).join(' ')}`;
-  const isService = dir === undefined && serviceOf(config) !== undefined;
-  const isGrowth = servers.length > licensed.length;
-  const wish = isGrowth ? `is server ${rank} of a new triad` : `replaces ${endpointOf(licensed[rank - 1] ?? '')}`;
-  return [
-    "The vendor's service is too old to accept this request. Write it to a file:",
-    `  ${isService ? services.commands.asServiceAccount(request) : request}`,
-    `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
-    ...(licensed.length === 1
-      ? ['stop the single server. If it runs on this machine, move all its files except identity.key elsewhere,']
-      : ['confirm it on one of the other servers:', `  ${admitCommand(identity.publicKey, dir)}`]),
-    `and rerun this command with --servers ${servers.map(endpointOf).join()} as its list.`,
-  ].join('\n');
 }

@@ -76,7 +76,7 @@ export interface Acceptance {
   readonly licenseText: string;
   /** The servers of the last file, by rank. */
   readonly servers: readonly Member[];
-  /** The servers of the customer's earlier files, oldest first. A service of 0.6.0 tells only the latest. */
+  /** The servers of the customer's earlier files, oldest first. */
   readonly earlier: readonly (readonly Member[])[];
   /** The addresses of the machines that the vendor has yet to accept. */
   readonly awaited: readonly string[];

@@ -38,7 +38,7 @@ function isExchange(before: Keyed, after: Keyed): boolean {
 export function canContinue(keys: readonly string[], history: History): boolean {
   const generation = generationOf(keys, history);
   if (generation >= 0) return generation >= ledgerStart(history);
-  // A service of 0.6.0 does not tell the whole history.
+  // The history lacks the files for a triad that admits its servers in another order.
   return keys.length === history.servers.length && history.servers.some(({ key }) => keys.includes(key));
 }
 

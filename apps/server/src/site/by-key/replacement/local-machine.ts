@@ -108,9 +108,9 @@ export class LocalMachine implements Machine {
     return callVendor(this.#task, 'sale', { key: this.#task.key });
   }
 
-  async post(call: 'register' | 'replace', wish: ServerWish): Promise<ServerAnswer<'replace'>> {
-    const body = await registration(this.#task.key, wish, await this.identity(), { call, run: this.#run });
-    return callVendor(this.#task, call, body);
+  async askToReplace(wish: ServerWish): Promise<ServerAnswer<'replace'>> {
+    const body = await registration(this.#task.key, wish, await this.identity(), { call: 'replace', run: this.#run });
+    return callVendor(this.#task, 'replace', body);
   }
 
   tell(advice: Advice): void {

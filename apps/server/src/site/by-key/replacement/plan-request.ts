@@ -70,11 +70,9 @@ export function planRequest(
   if (survivor === undefined) steps.push(advise({ kind: 'newLedger', after: 'triad', hasBackup }));
   // A recovery needs no vendor, and users get their seats back while the request waits.
   else if (further.length === 0 && !survivor.hasQuorum) steps.push(advise({ kind: 'recover', on: survivor.address }));
-  // A service of 0.6.0 refuses a request with fields that it does not know.
-  return [...steps, { kind: 'askVendor', silentRanks: sale.identities === undefined ? undefined : silentRanks }];
+  return [...steps, { kind: 'askVendor', silentRanks }];
 }
 
-/** A service of 0.6.0 does not tell the identity keys. */
 function isOfSale({ vendor, key }: Sighting, sale: Sale): boolean {
-  return vendor === sale.vendor && (sale.identities?.includes(key) ?? true);
+  return vendor === sale.vendor && sale.identities.includes(key);
 }

@@ -1,10 +1,9 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { AnswerDelay, seededRandom } from '@lic/testkit/internal';
-import type { ServerAnswer } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { adviceText } from './advice-text.ts';
 import type { MachineFacts, Survey } from './facts.ts';
-import { ServerReplacement, type ServerWish } from './server-replacement.ts';
+import { ServerReplacement } from './server-replacement.ts';
 import type { Advice } from './steps.ts';
 import { FakeMachine } from './testing/fake-machine.ts';
 import { type File, fileOf, type Host, Site } from './testing/site.ts';
@@ -76,24 +75,9 @@ async function round(...commands: ServerReplacement[]): Promise<string[]> {
   return events;
 }
 
-/** A machine whose vendor's service has only the fields of 0.6.0. */
-class WithOldService extends FakeMachine {
-  override async askForSale(): Promise<ServerAnswer<'sale'>> {
-    return { ...(await super.askForSale()), identities: undefined };
-  }
-
-  override async post(call: 'register' | 'replace', wish: ServerWish): Promise<ServerAnswer<'replace'>> {
-    expect(wish.silentRanks).toBeUndefined();
-    return { ...(await super.post(call, wish)), history: undefined, awaited: undefined };
-  }
-}
-
-it.each([
-  ['this version', FakeMachine],
-  ['0.6.0', WithOldService],
-])('starts beside two old servers, with a service of %s', async (_, Kind) => {
+it('starts beside two old servers', async () => {
   await triadWith(1, 2);
-  const setup = command(await machine(4), [1, 2, 4], Kind);
+  const setup = command(await machine(4), [1, 2, 4]);
   expect(await round(setup)).toEqual(['identity', 'vendorSays']);
   await vendor.accept(false);
   expect(await round(setup)).toEqual(['configure', 'start', 'admit', 'changeAddress', 'waitingToJoin']);

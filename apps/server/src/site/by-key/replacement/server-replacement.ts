@@ -25,7 +25,7 @@ export interface Machine {
   survey(addresses: readonly string[]): Promise<Survey>;
   askForSale(): Promise<ServerAnswer<'sale'>>;
   /** Posts a request that this machine's identity key has signed. */
-  post(call: 'register' | 'replace', wish: ServerWish): Promise<ServerAnswer<'replace'>>;
+  askToReplace(wish: ServerWish): Promise<ServerAnswer<'replace'>>;
   tell(advice: Advice): void;
   renewIdentity(): Promise<void>;
   stopService(path: string): Promise<void>;
@@ -39,9 +39,7 @@ export interface Machine {
 /** How a replacement has ended. */
 export type Outcome =
   | { readonly kind: 'setUpAsUsual'; readonly acceptance: Acceptance }
-  | { readonly kind: 'finish'; readonly path: string }
-  /** A service up to 0.5.0 takes no requests. */
-  | { readonly kind: 'serviceTooOld'; readonly wanted: OwnRank };
+  | { readonly kind: 'finish'; readonly path: string };
 
 /**
  * One run of `lic setup` with the key of an issued license. It keeps no progress of its own: each round gathers the
@@ -114,22 +112,16 @@ export class ServerReplacement {
   async #acceptanceOf(sale: ServerAnswer<'sale'>, facts: MachineFacts): Promise<Acceptance | undefined> {
     const key = facts.identity.publicKey;
     const isGrowth = sale.servers.length === 1 && this.#machine.typedServers(sale.servers).length > 1;
-    if (isGrowth || sale.identities?.includes(key) === false) return undefined;
+    if (isGrowth || !sale.identities.includes(key)) return undefined;
     // For a server of the license, only the identity key decides.
     const anyRank = { servers: sale.servers.slice(0, 1), rank: 1 };
-    let answer: ServerAnswer<'replace'> | undefined;
-    if (sale.identities === undefined) {
-      // Unlike `replace`, this call leaves no request if the license names other machines.
-      answer = await this.#machine.post('register', anyRank).catch(unless('NEEDS_CLERK'));
-      if (answer === undefined) return undefined;
-    }
-    answer = (await this.#machine.post('replace', anyRank).catch(unless('NOT_FOUND'))) ?? answer;
-    if (answer?.issued === undefined) return undefined;
+    const answer = await this.#machine.askToReplace(anyRank);
+    if (answer.issued === undefined) return undefined;
 
     const { customer, vendorKey, license: licenseText } = answer.issued;
     const known = this.#acceptance?.licenseText === licenseText ? this.#acceptance : undefined;
     const { license } = known ?? (await verifyLicenses(licenseText, vendorKey));
-    const earlier = answer.history?.slice(0, -1) ?? (answer.former === undefined ? [] : [answer.former]);
+    const earlier = answer.history?.slice(0, -1) ?? [];
     const servers = configuredServers({}, license);
     if (answer.history?.length === 1) earlier.push(...listsOfFormerSale(facts, license));
     return { customer, vendorKey, license, licenseText, servers, earlier, awaited: answer.awaited ?? [] };
@@ -147,7 +139,8 @@ export class ServerReplacement {
           await machine.renewIdentity();
           break;
         case 'askVendor':
-          return this.#askVendor(step.silentRanks);
+          await this.#askVendor(step.silentRanks);
+          return undefined;
         case 'stopService':
         case 'moveDataAside':
           await machine[step.kind](step.path);
@@ -168,13 +161,10 @@ export class ServerReplacement {
     return undefined;
   }
 
-  async #askVendor(silentRanks: number[] | undefined): Promise<Outcome | undefined> {
-    const wanted = planned(this.#wanted);
-    const wish = { ...wanted, silentRanks };
-    const answer = await this.#machine.post('replace', wish).catch(unless('NOT_FOUND'));
-    if (answer === undefined) return { kind: 'serviceTooOld', wanted };
-    this.#tell({ kind: 'vendorSays', text: answer.message });
-    return undefined;
+  async #askVendor(silentRanks: number[] | undefined): Promise<void> {
+    const wish = { ...planned(this.#wanted), silentRanks };
+    const { message } = await this.#machine.askToReplace(wish);
+    this.#tell({ kind: 'vendorSays', text: message });
   }
 
   #tell(advice: Advice): void {
@@ -197,9 +187,3 @@ function planned<Value>(value: Value | undefined): Value {
   if (value === undefined) throw new Error('Internal error: the steps of a server replacement ran out of order.');
   return value;
 }
-
-const unless =
-  (code: 'NEEDS_CLERK' | 'NOT_FOUND') =>
-  (error: unknown): undefined => {
-    if (!isLicError(error, code)) throw error;
-  };

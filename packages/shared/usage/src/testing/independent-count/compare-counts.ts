@@ -107,7 +107,7 @@ function summaryOf(trial: Trial) {
 
 function sheetOf(usage: Usage): FigureSheet {
   const sheet = new FigureSheet();
-  for (const use of usage.features ?? []) {
+  for (const use of usage.features) {
     const {
       peak,
       fullMs,
@@ -145,7 +145,7 @@ function sheetOf(usage: Usage): FigureSheet {
   ) => sheet.add(`${who}, ${feature} in ${pool}`, { seatMs, units, grants, heldMs });
   for (const share of usage.users) add(`user ${share.user}`, share, share.heldMs);
   for (const share of usage.projects) add(`project ${share.project}`, share);
-  for (const { group, ...share } of usage.groups ?? []) add(`group ${group}`, { ...share, project: '' });
+  for (const { group, ...share } of usage.groups) add(`group ${group}`, { ...share, project: '' });
   for (const { feature, code, times, users: people } of usage.denials)
     sheet.add(`${code} of ${feature}`, { times, users: people });
   return sheet;

@@ -1,7 +1,7 @@
 // Whether the new servers can take over the hosted ledger. All functions are pure.
 import type { HostedAdmins } from '@lic/core/internal';
 
-/** The highest ledger version of 0.7.0, whose `lic setup` names none. */
+/** The default of `ledgerVersionMax`, in a request and in a stored move. */
 const unnamedVersion = 12;
 
 interface Machine {

@@ -204,7 +204,7 @@ describe('a move out of hosted seats', () => {
   it("needs the first administrator's present secret", async () => {
     await using office = await movingOffice();
     const { body: old } = await office.served.ask('/v1/servers/sale', { key: office.key });
-    expect(old.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'newer than 0.6.0'));
+    expect(old.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'for hosted seats'));
     expect((await office.ask(1, { signer: 'none' })).error).toMatchObject(
       refusal('FORBIDDEN', 'shared with all users'),
     );
@@ -453,7 +453,7 @@ describe('an office that has lost the license of a move in a restore', () => {
   });
 });
 
-describe('a move with a lic setup of 0.7.0 on one machine', () => {
+describe('a move with a machine that names no ledger version', () => {
   const upgraded = { ledgerVersionMax: 13 };
   const withKeys = { admins: { atMs: 0, keys: [], ledgerVersionMin: 13 } };
 

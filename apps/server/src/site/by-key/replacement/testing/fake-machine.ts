@@ -50,7 +50,7 @@ export class FakeMachine implements Machine {
     around.delay?.reads(this, 'chooseRank', 'inspect', 'survey', 'askForSale');
     around.delay?.writes(
       this,
-      'post',
+      'askToReplace',
       'renewIdentity',
       'stopService',
       'moveDataAside',
@@ -104,8 +104,8 @@ export class FakeMachine implements Machine {
     return this.#around.vendor.sale();
   }
 
-  post(call: 'register' | 'replace', wish: ServerWish): Promise<ServerAnswer<'replace'>> {
-    return this.#around.vendor.post(this.#host, call, wish, this.#run);
+  askToReplace(wish: ServerWish): Promise<ServerAnswer<'replace'>> {
+    return this.#around.vendor.post(this.#host, 'replace', wish, this.#run);
   }
 
   tell(advice: Advice): void {

@@ -1,7 +1,7 @@
 // The sentences are copied from the commits of the releases. Never reword them.
 import { noticeCodes } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
-import { isServerToken, withUploadAdvice } from './legacy-wording.ts';
+import { isServerToken, withUploadAdvice } from './stored-wording.ts';
 
 it.each([
   ['0.2.0 to 0.4.0', 'Load a new license with `lic license add`.'],

@@ -1,5 +1,5 @@
-// Notices come from servers of any release, and the usage record is stored. This is the one file of the console that
-// matches our own wording.
+// The usage record stores some facts only as sentences, and the advice of notices is written for the command line. This
+// is the one file of the console that matches our own wording.
 
 /** Rewords a server's advice to run `lic license add`, since the console takes license files itself. */
 export const withUploadAdvice = (advice: string): string =>

@@ -1,46 +1,6 @@
-// Older servers and agents report some facts only as sentences, and the ledger and Slurm store others. This is the one
-// file of the package that matches our own wording.
+// The ledger and Slurm store some facts only as sentences. This is the one file of the package that matches our own
+// wording.
 import type { WireDenial } from '@lic/protocol';
-
-/** Whether a refusal without the reason `UNKNOWN_COMMAND` says that a peer of the asked server lacks the command. */
-export function saysUnknownCommand(message: string): boolean {
-  return /does not (know|support) (this command|this verb|the verb)/.test(message);
-}
-
-/** The field that a `BAD_MESSAGE` without `details.path` names. */
-export function refusedFieldIn(message: string): string | undefined {
-  return /Field "([^"]+)"/.exec(message)?.[1];
-}
-
-/** Rewords the refusal of an unknown command. Servers keep their wording, because released commands match it. */
-export function rewordedRefusal(message: string): string {
-  return message.replace('does not know this command', 'does not support this command');
-}
-
-/** Whether the refusal of a policy is that of a server up to 0.2.0 for an empty group, or one from the directory. */
-export function saysGroupNeedsMembers(message: string): boolean {
-  return message.includes('has no members: write a list of them.');
-}
-
-/** Whether a refusal is that of a server from before bookings. */
-export function saysBookIsUnknown(message: string): boolean {
-  return /Unrecognized key.*"book"/.test(message);
-}
-
-/** Whether an `INVALID_REQUEST` is that of an agent from before `counts`. */
-export function saysCountsIsUnknown(message: string): boolean {
-  return message.includes('"counts"');
-}
-
-/** The message of a `NOT_CONFIRMED` without `details.consequence`, less the parts that are meant for the sender. */
-export function withoutConfirmationAdvice(message: string): string {
-  return message.replace('Nothing has changed. ', '').replace(/ To confirm the change.*/, '');
-}
-
-/** Whether the text of a timeline without `hasDates` has a date. */
-export function mentionsDate(timeline: string): boolean {
-  return timeline.includes(' until ');
-}
 
 /** Reads the comment of a Slurm job that was held for a refusal, or released again. */
 export function readHoldComment(comment: string): { readonly mark: string; readonly host: string } | undefined {
