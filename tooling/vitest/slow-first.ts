@@ -4,6 +4,8 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const slowFiles: readonly string[] = [
   'labs/conformance/src/conformance.ci.test.ts',
   'labs/conformance/src/hosted.ci.test.ts',
+  'labs/conformance/src/released-clients.ci.test.ts',
+  'labs/conformance/src/released-servers.ci.test.ts',
   'labs/e2e/src/windows/windows.ci.test.ts',
   'labs/e2e/src/operations/one-key.long.test.ts',
   'labs/e2e/src/shared-log.ci.test.ts',

@@ -29,11 +29,3 @@ export const releases: readonly Release[] = [
   { version: '1.0.0', commit: 'a98d24ddabb185db0919ef133ec0250ba7f0c049', ledgerVersion: 15 },
   previousRelease,
 ];
-
-/**
- * The releases that this run builds, or starts servers for. Each one costs a build and a set of runs, so CI has the
- * oldest and the two newest, and `npm run test:long` has all.
- */
-export const selectedReleases: readonly Release[] = releases.filter(
-  (_, index) => process.env.LIC_LONG === '1' || index === 0 || index >= releases.length - 2,
-);

@@ -1,9 +1,9 @@
 import { builtRelease } from '@lic/support/build-release';
 import { lic } from '@lic/support/lic-process';
-import { type Release, releases, selectedReleases } from '@lic/support/releases';
+import { type Release, releases } from '@lic/support/releases';
 import * as libraryOfToday from './library.ts';
 
-export { type Release, releases, selectedReleases };
+export { type Release, releases };
 
 /** The name of a release in tests and samples. */
 export const nameOf = ({ commit }: Release): string => commit.slice(0, 7);

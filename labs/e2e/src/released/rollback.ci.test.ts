@@ -38,6 +38,11 @@ it('a rollback reaches the previous release from each ledger version that it sup
   expect(oldestReleaseFor(newest + 1)).not.toBe(version);
 });
 
+// Without a release for its ledger version, a server's status lacks that version, and `lic` takes it for an old server.
+it("today's ledger version has an oldest release", () => {
+  expect(oldestReleaseFor(ledgerVersions.max)).toBeDefined();
+});
+
 describePreviousRelease((released) => {
   const { ledgerVersion } = previousRelease;
   // Without a hold, the last restart would activate a newer ledger version, which rules out a rollback.
