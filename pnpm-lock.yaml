@@ -736,6 +736,9 @@ importers:
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
+      '@scure/base':
+        specifier: 2.5.1
+        version: 2.5.1
       canonicalize:
         specifier: 'catalog:'
         version: 3.0.0
@@ -1043,6 +1046,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -2474,6 +2480,9 @@ packages:
     resolution: {integrity: sha512-XY9DYHO5UxxVR8G6AErXDlccQmDpvGTLgKHFpvkgsyjwG/PrQuInRjQQfpEzBRuT+bhBtwfS8yDe9sPhVcq/9A==}
     cpu: [x64]
     os: [win32]
+
+  '@scure/base@2.5.1':
+    resolution: {integrity: sha512-pi38Cjk4fPUzffos11L3gf7w5WQMcY1PUG96T7FNb7OOdUxpvJaKg/SCSU/O8xaDqoJdcfDj1w3bz75wYW6fqQ==}
 
   '@sindresorhus/merge-streams@4.0.0':
     resolution: {integrity: sha512-tlqY9xq5ukxTUZBmoOp+m61cqwQD5pHJtFY3Mn8CA8ps6yghLH/Hw8UPdqg4OLmFW3IFlcXnQNmo/dh8HzXYIQ==}
@@ -4928,6 +4937,8 @@ snapshots:
 
   '@rollup/rollup-win32-x64-msvc@4.68.7':
     optional: true
+
+  '@scure/base@2.5.1': {}
 
   '@sindresorhus/merge-streams@4.0.0': {}
 

@@ -32,7 +32,7 @@ export const mayImport = {
     'packages/shared/runtime',
     'packages/shared/sockets',
   ],
-  'packages/shared/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
+  'packages/shared/usage': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/shared/runtime'],
   'packages/integrations/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor-side/vendor-office': [
     'packages/interfaces',

@@ -1,6 +1,6 @@
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { expect, it } from 'vitest';
 import { derTag, readElements, writeElement } from './der.ts';
-import { decodeHex, encodeHex } from './hex.ts';
 
 const contentOf = (length: number) => new Uint8Array(length).fill(7);
 
@@ -13,7 +13,7 @@ it.each([
 ])('an element of %d bytes is written with the header %s, and read back', (length, header) => {
   const content = contentOf(length);
   const element = writeElement(derTag.octetString, content);
-  expect(encodeHex(element)).toBe(header + encodeHex(content));
+  expect(bytesToHex(element)).toBe(header + bytesToHex(content));
   expect(readElements(element, [derTag.octetString])).toEqual([content]);
 });
 
@@ -26,5 +26,5 @@ it.each([
   ['less content than its length', '0402', 1],
   ['more content than its length', '0402', 3],
 ])('an element with %s is refused', (_, header, length) => {
-  expect(readElements(Uint8Array.of(...decodeHex(header), ...contentOf(length)), [derTag.octetString])).toBeNull();
+  expect(readElements(Uint8Array.of(...hexToBytes(header), ...contentOf(length)), [derTag.octetString])).toBeNull();
 });

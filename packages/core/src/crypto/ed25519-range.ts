@@ -1,8 +1,8 @@
-import { decodeHex, encodeHex } from './hex.ts';
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 
 // The field prime and the group order of Ed25519, little-endian as in RFC 8032.
-const fieldPrime = decodeHex('edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f');
-const groupOrder = decodeHex('edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010');
+const fieldPrime = hexToBytes('edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f');
+const groupOrder = hexToBytes('edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010');
 
 /** The y coordinates of the eight points of small order, which is 1, 2, 4 or 8. */
 const smallOrderPoints = new Set([
@@ -30,7 +30,7 @@ export const isEd25519Key = (bytes: Uint8Array): boolean => {
   if (bytes.length !== 32) return false;
   const y = Uint8Array.from(bytes);
   y[31] = (y[31] ?? 0) & 0x7f;
-  return isBelow(y, fieldPrime) && !smallOrderPoints.has(encodeHex(y));
+  return isBelow(y, fieldPrime) && !smallOrderPoints.has(bytesToHex(y));
 };
 
 /**

@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import { derTag, writeElement } from './der.ts';
-import { decodeHex } from './hex.ts';
 
 /** Size of new RSA keys in bits. NIST SP 800-57 considers it secure beyond 2030. */
 export const rsaBitsGenerated = 3072;
@@ -18,7 +18,7 @@ export const ed25519PrivateKeyDer = (seed: Uint8Array): Uint8Array<ArrayBuffer> 
   return writeElement(
     derTag.sequence,
     writeElement(derTag.integer, Uint8Array.of(0)),
-    writeElement(derTag.sequence, decodeHex('06032b6570')),
+    writeElement(derTag.sequence, hexToBytes('06032b6570')),
     writeElement(derTag.octetString, writeElement(derTag.octetString, seed)),
   );
 };

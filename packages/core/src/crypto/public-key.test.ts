@@ -1,9 +1,9 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { isLicError } from '@lic/interfaces';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import { describe, expect, it } from 'vitest';
 import { encodeBase64url } from './base64.ts';
 import { derTag, writeElement } from './der.ts';
-import { decodeHex } from './hex.ts';
 import { ed25519Scheme, rsaPssScheme } from './node.ts';
 import { encodePem } from './pem.ts';
 import { algOf, publicKeyFromDer, publicKeyFromPem, publicKeyToDer, publicKeyToPem } from './public-key.ts';
@@ -31,7 +31,7 @@ const rsaDer = (
 ): Uint8Array<ArrayBuffer> =>
   writeElement(
     derTag.sequence,
-    decodeHex(algorithm),
+    hexToBytes(algorithm),
     writeElement(
       derTag.bitString,
       Uint8Array.of(0),
@@ -173,7 +173,7 @@ describe('Ed25519 keys of small order', () => {
   const forged = Uint8Array.of(1, ...new Uint8Array(63));
 
   it.each(smallOrder)('%s is refused, though OpenSSL before 3.5 accepts forgeries under it', async (hex) => {
-    const bytes = decodeHex(hex);
+    const bytes = hexToBytes(hex);
     const text = `ed25519:${encodeBase64url(bytes)}`;
     // Of the order 8 at most, so about every eighth message would do.
     for (let i = 0; i < 200; i += 1) expect(await ed25519Scheme.verify(text, Uint8Array.of(i), forged)).toBe(false);

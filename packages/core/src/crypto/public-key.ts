@@ -1,8 +1,8 @@
 import { LicError, type SignatureScheme } from '@lic/interfaces';
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 import { decodeBase64url, encodeBase64url } from './base64.ts';
 import { derTag, readElements, writeElement } from './der.ts';
 import { isEd25519Key, isEd25519Signature } from './ed25519-range.ts';
-import { decodeHex, encodeHex } from './hex.ts';
 import { cached } from './key-cache.ts';
 import { decodePem, encodePem } from './pem.ts';
 
@@ -39,7 +39,7 @@ export const invalidPublicKey = (problem: string): never => {
 const spki = (algorithm: string, key: Uint8Array): Uint8Array<ArrayBuffer> =>
   writeElement(
     derTag.sequence,
-    writeElement(derTag.sequence, decodeHex(algorithm)),
+    writeElement(derTag.sequence, hexToBytes(algorithm)),
     writeElement(derTag.bitString, Uint8Array.of(0), key),
   );
 
@@ -77,7 +77,7 @@ export const publicKeyFromDer = (der: Uint8Array<ArrayBuffer>): string => {
   const [algorithm, bitString] = (outer && readElements(outer, [derTag.sequence, derTag.bitString])) ?? [];
   if (!algorithm || !bitString || bitString[0] !== 0) return invalidPublicKey('expected a SubjectPublicKeyInfo in DER');
   const key = bitString.subarray(1);
-  const algorithmHex = encodeHex(algorithm);
+  const algorithmHex = bytesToHex(algorithm);
   if (algorithmHex === ed25519Algorithm) {
     return isEd25519Key(key)
       ? `ed25519:${encodeBase64url(key)}`

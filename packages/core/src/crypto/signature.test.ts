@@ -1,9 +1,9 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { isLicError } from '@lic/interfaces';
+import { hexToBytes } from '@noble/hashes/utils.js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeBase64url } from './base64.ts';
-import { decodeHex } from './hex.ts';
 import { cached } from './key-cache.ts';
 import * as node from './node.ts';
 import { publicKeyFromDer, publicKeyToPem } from './public-key.ts';
@@ -37,10 +37,10 @@ const rfc8032 = [
     'dc2a4459e7369633a52b1bf277839a00201009a3efbf3ecb69bea2186c26b58909351fc9ac90b3ecfdfbc7c66431e0303dca179c138ac17ad9bef1177331a704',
   ],
 ].map(([seed = '', publicKey = '', message = '', signature = '']) => ({
-  seed: decodeHex(seed),
-  publicKey: `ed25519:${encodeBase64url(decodeHex(publicKey))}`,
-  message: decodeHex(message),
-  signature: decodeHex(signature),
+  seed: hexToBytes(seed),
+  publicKey: `ed25519:${encodeBase64url(hexToBytes(publicKey))}`,
+  message: hexToBytes(message),
+  signature: hexToBytes(signature),
 }));
 
 const rsa = generateKeyPairSync('rsa', { modulusLength: 2048 });

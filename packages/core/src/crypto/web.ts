@@ -1,6 +1,6 @@
 import { isLicError, LicError, type SignatureScheme } from '@lic/interfaces';
 import { sha256 } from '@noble/hashes/sha2.js';
-import { encodeHex } from './hex.ts';
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { cached } from './key-cache.ts';
 import { decodePem, encodePem } from './pem.ts';
 import { ed25519PrivateKeyDer, noSeedForRsa, notAPrivateKey, rsaBitsGenerated } from './private-key.ts';
@@ -11,7 +11,7 @@ import { algOf, isSignatureOf, publicKeyFromDer, publicKeyToDer } from './public
  * synchronous hash, which the ledger needs.
  */
 export const sha256Hex = (data: Uint8Array | string): string =>
-  encodeHex(sha256(typeof data === 'string' ? new TextEncoder().encode(data) : data));
+  bytesToHex(sha256(typeof data === 'string' ? new TextEncoder().encode(data) : data));
 
 /** Web Crypto's parameters of each algorithm, for keys and for signatures. */
 const variants = {

@@ -1,7 +1,7 @@
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
+import { bytesToHex } from '@noble/hashes/utils.js';
 import { ed25519Scheme, hmacSha256 } from '#crypto';
-import { encodeHex } from '../crypto/hex.ts';
 import type { HostingSecret } from './hosting-secret.ts';
 
 /** The parts of the key with which one person or job takes hosted seats. It is entered where the license key is. */
@@ -27,7 +27,7 @@ const keyPattern = /licuser([\da-z]{20})([\da-f]{64})([1-9]\d{0,5}x[\da-f]{32})/
 /** The secret of a new personal key, for {@link personalSecretBytes} random bytes. */
 export function personalSecretOf(random: Uint8Array): string {
   if (random.length !== personalSecretBytes) throw new RangeError(`expected ${personalSecretBytes} random bytes`);
-  return encodeHex(random);
+  return bytesToHex(random);
 }
 
 /** The public key of a personal key's secret, as `ed25519:…`. */
@@ -39,7 +39,7 @@ export async function personalPublicKeyOf(secret: string): Promise<string> {
 /** The check value of a personal key. It names its generation, so the office can verify it after a new hosting secret. */
 export function personalCheckOf({ generation, value }: HostingSecret, label: string, publicKey: string): string {
   const mac = hmacSha256(value, `personal ${label} ${publicKey}`);
-  return `${generation}x${encodeHex(mac.subarray(0, checkBytes))}`;
+  return `${generation}x${bytesToHex(mac.subarray(0, checkBytes))}`;
 }
 
 /** The generation of the hosting secret that a check value names. */

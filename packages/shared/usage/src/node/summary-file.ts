@@ -1,7 +1,9 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { crc32, gunzipSync, gzipSync } from 'node:zlib';
+import { runtime } from '@lic/runtime';
+import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
@@ -119,15 +121,15 @@ export class SummaryFile {
     prefix.writeUInt32LE(text.length, 0);
     prefix.writeUInt32LE(crc32(text), 4);
     // Several processes may write the same summary.
-    const unfinished = `${this.#path}.${process.pid}-${++SummaryFile.#written}.tmp`;
+    const draft = `${this.#path}.${process.pid}-${++SummaryFile.#written}.tmp`;
     try {
       await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
-      await writeFile(unfinished, Buffer.concat([prefix, text, this.#body ?? Buffer.alloc(0)]), { mode: 0o600 });
-      await rename(unfinished, this.#path);
+      await replaceFileWith(this.#path, { runtime, draft, mode: 0o600, syncsDirectory: false }, (file) =>
+        file.writeFile(Buffer.concat([prefix, text, this.#body ?? Buffer.alloc(0)])),
+      );
       return new SummaryFile(this.#path, this.header, prefixBytes + text.length);
     } catch {
       // The disk is full or read-only. Queries are then slower, and still right.
-      await rm(unfinished, { force: true }).catch(() => {});
       return this;
     }
   }

@@ -1,4 +1,5 @@
 import type { HttpExchange } from '@lic/interfaces';
+import { parse, serialize } from 'hono/utils/cookie';
 import * as z from 'zod';
 import { Secret } from '../lifecycle/secret.ts';
 import type { Office } from '../office/office.ts';
@@ -23,7 +24,8 @@ export class SessionCookie {
 
   /** The value of a request's cookie, unless it is forged, has expired, or is of another kind. */
   async read<Value>(exchange: HttpExchange, { purpose, schema }: CookieKind<Value>): Promise<Value | undefined> {
-    const text = new RegExp(`(?:^|; *)${nameOf(exchange)}=([^;]+)`).exec(exchange.headers['cookie'] ?? '')?.[1];
+    const name = nameOf(exchange);
+    const text = parse(exchange.headers['cookie'] ?? '', name)[name];
     if (text === undefined) return undefined;
     const [untilMs = 0, value] = sealedSchema.safeParse((await this.#loadSecret()).unseal(text, purpose)).data ?? [];
     return this.#office.store.runtime.now() < untilMs ? schema.safeParse(value).data : undefined;
@@ -54,6 +56,11 @@ function nameOf({ isEncrypted }: HttpExchange): string {
 
 /** With `Strict`, a browser would not send the cookie on its way back from the identity provider. */
 function setCookie(exchange: HttpExchange, text: string, lifetimeMs: number): string {
-  const secure = exchange.isEncrypted ? '; Secure' : '';
-  return `${nameOf(exchange)}=${text}; Max-Age=${lifetimeMs / 1_000}; Path=/; HttpOnly; SameSite=Lax${secure}`;
+  return serialize(nameOf(exchange), text, {
+    maxAge: lifetimeMs / 1_000,
+    path: '/',
+    httpOnly: true,
+    sameSite: 'Lax',
+    secure: exchange.isEncrypted,
+  });
 }

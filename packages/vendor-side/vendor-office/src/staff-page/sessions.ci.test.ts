@@ -100,7 +100,7 @@ it('takes only a cookie over HTTPS that no other subdomain can have set', async 
   expect(Object.fromEntries(response.headers)).toEqual({
     location: './',
     'set-cookie': expect.stringMatching(
-      /^__Host-lic-office=\S+; Max-Age=36000; Path=\/; HttpOnly; SameSite=Lax; Secure$/,
+      /^__Host-lic-office=\S+; Max-Age=36000; Path=\/; HttpOnly; Secure; SameSite=Lax$/,
     ),
   });
   expect(await office.sessions().clerkOf(secure(cookieIn(response)))).toBeDefined();

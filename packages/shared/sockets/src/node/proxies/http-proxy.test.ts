@@ -31,7 +31,7 @@ it.each([
   ['HTTP/1.1 502 \x1b[2J\r\n\r\n', /^the proxy http:\/\/127.0.0.1:\d+ answered with status 502$/],
   ['HTTP/1.1 200 OK\r\n', /closed the connection without a response/],
   ['SSH-2.0\r\n', /does not respond like an HTTP proxy/],
-  [`HTTP/1.1 200 OK\r\n${'a: b\r\n'.repeat(3_000)}`, /does not respond like an HTTP proxy/],
+  [`HTTP/1.1 200 OK\r\n${'a: b\r\n'.repeat(10_000)}`, /does not respond like an HTTP proxy/],
 ])('reports a bad answer (%#)', async (answer, message) => {
   await expect(dialThrough((proxy) => proxy.end(answer))).rejects.toThrow(message);
 });
@@ -45,6 +45,14 @@ it('closes its connection to a silent proxy when the dial is given up', async ()
   };
   await expect(dialThrough(giveUp, dial.signal)).rejects.toThrow();
   await closed;
+});
+
+it('leaves an open tunnel alone when the signal of its dial aborts', async () => {
+  const dial = new AbortController();
+  const echo = (proxy: Socket): void => void proxy.pipe(proxy).write('HTTP/1.1 200 OK\r\n\r\n');
+  const socket = await dialThrough(echo, dial.signal);
+  dial.abort();
+  expect(await text(socket.end('hello'))).toBe('hello');
 });
 
 it.each([

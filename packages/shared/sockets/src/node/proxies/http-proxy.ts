@@ -1,14 +1,10 @@
-import { Buffer } from 'node:buffer';
-import type { Socket } from 'node:net';
+import type { ClientRequest } from 'node:http';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { formatAddress } from '../../address.ts';
 import { connectTcp, type Tunnel } from '../open-socket.ts';
 import { parseProxyUrl } from './proxy-url.ts';
 
-/** The maximum size of the status line and the headers of a proxy's answer. */
-const answerBytesMax = 16 * 1024;
-
-const advice: Readonly<Record<string, string>> = {
+const advice: Readonly<Record<number, string>> = {
   403: ': its administrator must allow CONNECT to this host and port',
   407: ': it needs a valid user and password in its URL',
 };
@@ -30,46 +26,47 @@ export function httpProxy(url: string | undefined): Tunnel | undefined {
       `The proxy is not valid: ${parsed.problem}. Use the format http://host:port or http://user:password@host:port.`,
     );
   const proxy = { scheme: 'http', host: parsed.host, port: parsed.port };
-  const authorization = parsed.credentials === undefined ? '' : `Proxy-Authorization: Basic ${parsed.credentials}\r\n`;
+  const authorization =
+    parsed.credentials === undefined ? {} : { 'Proxy-Authorization': `Basic ${parsed.credentials}` };
   const named = `the proxy ${formatAddress(proxy.scheme, proxy.host, proxy.port)}`;
   return async ({ address: { host, port }, ...options }) => {
     const target = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+    // Loading Node's HTTP client would slow the start of every product, though few have a proxy.
+    const { request } = await import('node:http');
+    options.signal.throwIfAborted();
     const socket = await connectTcp({ ...options, address: proxy }).catch((cause: unknown) => {
       const why = errorCode(cause) === 'ECONNREFUSED' ? 'connection refused' : errorMessage(cause);
       throw new Error(`${named} can't be reached: ${why}`, { cause });
     });
-    socket.write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\nUser-Agent: lic\r\n${authorization}\r\n`);
-    const problem = await problemOfAnswer(socket, options.signal);
+    const connect = request({
+      method: 'CONNECT',
+      path: target,
+      headers: { Host: target, 'User-Agent': 'lic', ...authorization },
+      createConnection: () => socket,
+      // Some proxies end their lines with a bare line feed.
+      insecureHTTPParser: true,
+      signal: options.signal,
+    });
+    // Node would send `Connection: close`, which is not what a tunnel wants.
+    connect.removeHeader('Connection');
+    const problem = await problemOfAnswer(connect.end());
     if (problem === undefined) return socket;
     socket.on('error', () => {}).destroy();
     throw new Error(`${named} ${problem}`);
   };
 }
 
-/** Reads the proxy's answer, and nothing after it. Resolves to undefined if the tunnel is open. */
-function problemOfAnswer(socket: Socket, signal: AbortSignal): Promise<string | undefined> {
+/** Waits for the proxy's answer, and leaves what follows it in the socket. Resolves to undefined if the tunnel is open. */
+function problemOfAnswer(connect: ClientRequest): Promise<string | undefined> {
   return new Promise((resolve) => {
-    let received = '';
-    const settle = (problem: string | undefined): void => {
-      signal.removeEventListener('abort', onEnd);
-      socket.off('readable', onReadable).off('error', onEnd).off('close', onEnd);
-      resolve(problem);
-    };
-    const onEnd = (): void => settle('closed the connection without a response');
-    const onReadable = (): void => {
-      for (let chunk: unknown = socket.read(); Buffer.isBuffer(chunk); chunk = socket.read())
-        received += chunk.toString('latin1');
-      const [head, status] = /^HTTP\/1\.\d (\d{3}).*?\r?\n\r?\n/s.exec(received) ?? [];
-      if (head === undefined || status === undefined) {
-        if (received.length > answerBytesMax || !'HTTP/1.'.startsWith(received.slice(0, 7)))
-          settle('does not respond like an HTTP proxy');
-        return;
-      }
-      settle(status.startsWith('2') ? undefined : `answered with status ${status}${advice[status] ?? ''}`);
-      if (received.length > head.length) socket.unshift(Buffer.from(received.slice(head.length), 'latin1'));
-    };
-    signal.addEventListener('abort', onEnd);
-    socket.on('readable', onReadable).on('error', onEnd).on('close', onEnd);
-    if (signal.aborted) onEnd();
+    connect.on('connect', ({ statusCode = 0 }, socket, head) => {
+      if (head.length > 0) socket.unshift(head);
+      const isOpen = statusCode >= 200 && statusCode < 300;
+      resolve(isOpen ? undefined : `answered with status ${statusCode}${advice[statusCode] ?? ''}`);
+    });
+    connect.on('error', (error) => {
+      const isParseError = errorCode(error).startsWith('HPE_');
+      resolve(isParseError ? 'does not respond like an HTTP proxy' : 'closed the connection without a response');
+    });
   });
 }

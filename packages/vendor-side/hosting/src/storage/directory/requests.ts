@@ -1,6 +1,8 @@
-import { chmod, mkdir, readdir, readFile, rename, rm, unlink, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm, unlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { nodeFileSystem } from '@lic/replication/internal';
+import { runtime } from '@lic/runtime';
+import { replaceFileWith } from '@lic/runtime/internal/files';
 import { assertLive } from '../copy/storage-place.ts';
 import type { Inbox, Mailbox, Mailboxes } from '../requests.ts';
 import { unlessMissing } from './files.ts';
@@ -60,10 +62,10 @@ async function succeeds(call: Promise<unknown>): Promise<boolean> {
   return (await unlessMissing(call.then(() => true))) ?? false;
 }
 
-async function publish(path: string, text: string): Promise<void> {
-  const draft = `${path}.tmp`;
-  await writeFile(draft, text);
-  // The service's user has to read a request of root. The directory keeps all others out.
-  await chmod(draft, 0o644);
-  await rename(draft, path);
+function publish(path: string, text: string): Promise<void> {
+  return replaceFileWith(path, { runtime, syncsDirectory: false }, async (file) => {
+    await file.writeFile(text);
+    // The service's user has to read a request of root. The directory keeps all others out.
+    await file.chmod(0o644);
+  });
 }
