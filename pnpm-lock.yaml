@@ -163,6 +163,9 @@ importers:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../../packages/test-tools/testkit
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../../packages/shared/text
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -826,6 +829,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../shared/runtime
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../../shared/text
       hono:
         specifier: 'catalog:'
         version: 4.13.28
@@ -1033,6 +1039,26 @@ importers:
       ws:
         specifier: 'catalog:'
         version: 8.23.0
+    publishDirectory: .staged
+
+  packages/shared/text:
+    dependencies:
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0(@noble/hashes@2.4.0)
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+      jschardet:
+        specifier: 4.1.0
+        version: 4.1.0
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
     publishDirectory: .staged
 
   packages/shared/usage:
@@ -1295,6 +1321,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../shared/runtime
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../../shared/text
       hono:
         specifier: 'catalog:'
         version: 4.13.28
@@ -1748,6 +1777,15 @@ packages:
     engines: {node: '>=18'}
     cpu: [x64]
     os: [win32]
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@hono/node-server@2.1.9':
     resolution: {integrity: sha512-Sk4NQd3GFY0WZWCzndwFMPwJhtD0y9qjsQ+pjID0/03nK9pxyBCUoUHCho8QYBLBVhi0ssL8UkNPHqbgSOFPIQ==}
@@ -3259,6 +3297,11 @@ packages:
     resolution: {integrity: sha512-SFNOvSJ+Dgf/9An904Yx+CgSlIPCkIpao4qo51lpee25TIRejdH3rhR4EZMGoNx3/TP3O+wzWuiTFl4sqbltzA==}
     hasBin: true
 
+  jschardet@4.1.0:
+    resolution: {integrity: sha512-ighRZ11mb6l4m+xSKoivuqNj44qkObODXsAnnkkfYcY4JfYRnEgAe/w1c3mbnJtTQmLtfebAUfXGsUGUJImexg==}
+    engines: {node: '>=20'}
+    hasBin: true
+
   json5@2.2.3:
     resolution: {integrity: sha512-XmOWe7eyHYH14cLdVPoyg+GOH3rYX++KpzrylJwSW98t3Nk+U8XOl8FWKOgwtzdb8lXGf6zYwDUzeHMWfxasyg==}
     engines: {node: '>=6'}
@@ -4495,6 +4538,10 @@ snapshots:
   '@esbuild/win32-x64@0.27.7':
     optional: true
 
+  '@exodus/bytes@1.16.0(@noble/hashes@2.4.0)':
+    optionalDependencies:
+      '@noble/hashes': 2.4.0
+
   '@hono/node-server@2.1.9(hono@4.13.19)':
     dependencies:
       hono: 4.13.19
@@ -5654,6 +5701,8 @@ snapshots:
   js-yaml@4.3.2:
     dependencies:
       argparse: 2.0.1
+
+  jschardet@4.1.0: {}
 
   json5@2.2.3: {}
 

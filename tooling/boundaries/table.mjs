@@ -9,6 +9,7 @@ export const mayImport = {
   'packages/shared/metrics': [],
   'packages/interfaces': [],
   'packages/shared/runtime': ['packages/interfaces'],
+  'packages/shared/text': ['packages/interfaces'],
   'packages/core': ['packages/interfaces'],
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
@@ -39,6 +40,7 @@ export const mayImport = {
     'packages/shared/overload',
     'packages/core',
     'packages/shared/runtime',
+    'packages/shared/text',
     'packages/shared/metrics',
   ],
   'packages/vendor-side/hosting': [
@@ -79,6 +81,7 @@ export const mayImport = {
     'packages/protocol',
     'packages/core',
     'packages/shared/runtime',
+    'packages/shared/text',
   ],
   'packages/test-tools/simulator': 'everything',
   'apps/console': [
@@ -305,6 +308,7 @@ export const browserPackages = [
   'packages/shared/sockets',
   'packages/transport-ws',
   'packages/shared/usage',
+  'packages/shared/text',
 ];
 
 /**

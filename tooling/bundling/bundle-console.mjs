@@ -20,6 +20,37 @@ const pageTemplate = 'src/index.html';
 /** The files from which all sources of the console are reached. */
 export const consoleSources = [...entryPoints, pageTemplate].map((path) => join(directory, path));
 
+/**
+ * The encoding detector is five times the size of the console, and only a staff list needs it, so it is a file of its
+ * own. esbuild's `splitting` would do the same to the charts, which must still open once the page's server has stopped.
+ */
+const detectorFile = 'jschardet.js';
+
+/** @type {import('esbuild').Plugin} */
+const smallDecoders = {
+  name: 'small decoders',
+  setup(builder) {
+    builder.onResolve({ filter: /^jschardet$/ }, () => ({ path: `./${detectorFile}`, external: true }));
+    // This entry point has the same exports, and uses the browser's own decoders.
+    builder.onResolve({ filter: /^@exodus\/bytes\/encoding-lite\.js$/ }, ({ kind, resolveDir }) =>
+      builder.resolve('@exodus/bytes/encoding-browser.js', { kind, resolveDir }),
+    );
+  },
+};
+
+const bundleDetector = async () => {
+  const { outputFiles } = await build({
+    absWorkingDir: join(root, 'packages/shared/text'),
+    entryPoints: ['jschardet'],
+    outfile: detectorFile,
+    write: false,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+  });
+  return outputFiles;
+};
+
 /** Writes the module that `@lic/console` exports, from the sources. */
 export const bundleConsole = async () => {
   const { outputFiles } = await build({
@@ -36,9 +67,13 @@ export const bundleConsole = async () => {
     target: ['chrome123', 'firefox128', 'safari17.5'],
     conditions: ['@lic/source'],
     logLevel: 'warning',
+    plugins: [smallDecoders],
   });
 
-  const files = outputFiles.map(({ path, text }) => ({ path: `assets/${basename(path)}`, text }));
+  const files = [...outputFiles, ...(await bundleDetector())].map(({ path, text }) => ({
+    path: `assets/${basename(path)}`,
+    text,
+  }));
   const page = files.reduce(
     (html, { path }) => html.replace(path.replace(/-\w+\./, '.'), path),
     await readFile(join(directory, pageTemplate), 'utf8'),

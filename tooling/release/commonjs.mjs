@@ -9,7 +9,7 @@ import { write, writeJson } from './files.mjs';
 /** @typedef {import('../workspace/packages.mjs').Target} Target */
 
 /** Dependencies that have no CommonJS build, and are therefore bundled into ours. */
-export const inlined = ['@noble/hashes', '@scure/base', 'canonicalize', 'postgres'];
+export const inlined = ['@exodus/bytes', '@noble/hashes', '@scure/base', 'canonicalize', 'postgres'];
 
 /**
  * Writes `dist/cjs` of a package.

@@ -96,6 +96,7 @@ export { supersededText } from './ledger/terms/superseded-licenses.ts';
 export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { licenseEndMs } from './license/add-licenses.ts';
 export { cancellationMark, isCancellationMark } from './license/cancellation-mark.ts';
+export { decodeLicenseFile } from './license/decode-license-file.ts';
 export { type DescribedTerm, describeFeature, describeLicense } from './license/describe-terms.ts';
 export { parseVersion } from './license/feature-versions.ts';
 export {

@@ -4,7 +4,7 @@ import { joinLicenses, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import { fileKinds } from '../files/file-kinds.ts';
-import { readText } from '../files/read-file.ts';
+import { readLicenseText } from '../files/read-file.ts';
 import { isInReadOnlyMount } from '../files/read-only-mount.ts';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
@@ -99,7 +99,7 @@ async function refuseReadOnly(path: string): Promise<void> {
 /** Callers check the code `ENOENT`. */
 function read(path: string): Promise<string> {
   const { name, bytesMax } = fileKinds.license;
-  return readText(path, { name, bytesMax });
+  return readLicenseText(path, { name, bytesMax });
 }
 
 /** A missing file is undefined. */

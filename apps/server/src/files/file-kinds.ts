@@ -10,6 +10,9 @@ export interface FileKind {
   readonly isSecret?: boolean;
 }
 
+/** Codes of files that are refused, whatever their purpose. */
+export const fileRefusals = ['FILE_NOT_REGULAR', 'FILE_TOO_LARGE', 'FILE_ENCODING'] as const;
+
 const kib = 1024;
 const mib = 1024 * kib;
 

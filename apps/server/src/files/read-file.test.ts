@@ -3,7 +3,7 @@ import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { fileKinds } from './file-kinds.ts';
-import { readAnyText, readBytes, readText } from './read-file.ts';
+import { readAnyText, readBytes, readLicenseText, readText } from './read-file.ts';
 
 const text = 'licensee: Köln GmbH\r\nnote: “€”\n';
 const utf16be = (content: string) => Buffer.from(content, 'utf16le').swap16();
@@ -11,14 +11,27 @@ const utf16be = (content: string) => Buffer.from(content, 'utf16le').swap16();
 it.each([
   ['UTF-8', Buffer.from(text)],
   ['UTF-8 with a mark', Buffer.from(`\uFEFF${text}`)],
-  ['UTF-16 LE', Buffer.from(text, 'utf16le')],
   ['UTF-16 LE with a mark', Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['UTF-16 BE', utf16be(text)],
   ['UTF-16 BE with a mark', utf16be(`\uFEFF${text}`)],
 ])('reads %s', async (_, bytes) => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('a.yaml'), bytes);
   expect(await readText(directory.at('a.yaml'), fileKinds.terms)).toBe(text);
+});
+
+it.each([
+  ['LE', Buffer.from(text, 'utf16le')],
+  ['BE', utf16be(text)],
+])('reads UTF-16 %s without a mark only as a license, or if the format prescribes no encoding', async (_, bytes) => {
+  await using directory = await TemporaryDirectory.make();
+  const path = directory.at('a');
+  await writeFile(path, bytes);
+  expect(await readLicenseText(path)).toBe(text);
+  expect(await readAnyText(path, fileKinds.flexnetLicense)).toEqual({ text, encoding: 'UTF-16' });
+  await expect(readText(path, fileKinds.terms)).rejects.toMatchObject({
+    code: 'FILE_ENCODING',
+    message: expect.stringContaining('UTF-16 without a byte order mark'),
+  });
 });
 
 it('refuses Windows-1252, naming encoding and line, unless the format prescribes no encoding', async () => {

@@ -1,14 +1,12 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
+import { decodeLicenseFile } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { type DecodedText, decodeText, unicodeText } from '@lic/interfaces/internal';
 import { looksLikeSecret, redactedPath, redactedPathAdvice } from '@lic/runtime/internal/files';
 import { whyNoPem } from '@lic/runtime/internal/pem';
+import { type DecodedText, decodeAnyText, decodeText } from '@lic/text/internal';
 import { failureCause } from './failure-cause.ts';
 import { type FileKind, fileKinds } from './file-kinds.ts';
-
-/** Codes of files that are refused, whatever their purpose. */
-export const fileRefusals = ['FILE_NOT_REGULAR', 'FILE_TOO_LARGE', 'FILE_ENCODING'] as const;
 
 /** procfs and sysfs (statfs(2)), where a read may block or never end. */
 const virtualFileSystems: ReadonlySet<number> = new Set([0x9fa0, 0x62656572]);
@@ -27,7 +25,7 @@ const reasons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads a file that the user named. Throws one of {@link fileRefusals} if it is not a regular file or too large, and
+ * Reads a file that the user named. Throws one of `fileRefusals` if it is not a regular file or too large, and
  * the `missing` code of its kind if it can't be opened.
  */
 export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
@@ -48,16 +46,21 @@ export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
 }
 
 /**
- * Reads a text in UTF-8 or UTF-16, with or without a byte order mark. Throws like {@link readBytes}, and
- * `FILE_ENCODING` for other encodings.
+ * Reads a text in UTF-8, or in UTF-16 with a byte order mark. Throws like {@link readBytes}, and `FILE_ENCODING` for
+ * other encodings.
  */
 export async function readText(path: string, kind: FileKind): Promise<string> {
-  return unicodeText(await readAnyText(path, kind), subjectOf(path, kind));
+  return decodeText(await readBytes(path, kind), subjectOf(path, kind));
 }
 
-/** Like {@link readText}, for formats that define no encoding: text that is not Unicode is read as Windows-1252. */
+/** Like {@link readText}, for formats that define no encoding: it also detects Windows-1252. */
 export async function readAnyText(path: string, kind: FileKind): Promise<DecodedText> {
-  return decodeText(await readBytes(path, kind), subjectOf(path, kind));
+  return decodeAnyText(await readBytes(path, kind), subjectOf(path, kind));
+}
+
+/** Like {@link readText}, for license files: it accepts every encoding that the clients accept. */
+export async function readLicenseText(path: string, kind: FileKind = fileKinds.license): Promise<string> {
+  return decodeLicenseFile(await readBytes(path, kind), subjectOf(path, kind));
 }
 
 /**
@@ -70,7 +73,7 @@ export async function readPem(path: string, kind: FileKind = fileKinds.certifica
   if (why !== undefined) throw refusal(path, kind, why, 'FILE_ENCODING');
   // OpenSSL skips whatever surrounds a block, even bytes that are not text.
   if (bytes.includes('-----BEGIN')) return bytes;
-  return Buffer.from(decodeText(bytes, subjectOf(path, kind)).text);
+  return Buffer.from(decodeText(bytes, subjectOf(path, kind)));
 }
 
 /** The path for a message that wraps this error of reading it. It lacks whatever the error has left out. */

@@ -2,11 +2,10 @@ import { joinLicenses, parseJson } from '@lic/core';
 import { licenseLimits } from '@lic/core/internal';
 import { yamlProblem } from '@lic/core/internal/yaml';
 import { isLicError, LicError } from '@lic/interfaces';
-import { unicodeText } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { fileKinds } from '../files/file-kinds.ts';
 import { parseYaml } from '../files/parse-yaml.ts';
-import { readAnyText, readText, subjectOf } from '../files/read-file.ts';
+import { readLicenseText, readText } from '../files/read-file.ts';
 
 /** The licenses in these files as one text. Throws a usage error for a file that can't be read. */
 export async function readLicenses(files: readonly string[]): Promise<string> {
@@ -15,10 +14,10 @@ export async function readLicenses(files: readonly string[]): Promise<string> {
 
 /** Reads a file of licenses. Throws `LICENSE_INVALID`, and names the maker, if it belongs to another license manager. */
 export async function readLicenseFile(path: string): Promise<string> {
-  const read = await readAnyText(path, fileKinds.license);
-  const why = read.text.trimStart().startsWith('{') ? undefined : await whyForeign(read.text);
+  const text = await readLicenseText(path);
+  const why = text.trimStart().startsWith('{') ? undefined : await whyForeign(text);
   if (why !== undefined) throw new LicError('LICENSE_INVALID', `${path} is ${why}`);
-  return unicodeText(read, subjectOf(path, fileKinds.license));
+  return text;
 }
 
 async function whyForeign(text: string): Promise<string | undefined> {

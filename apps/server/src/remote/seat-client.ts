@@ -1,8 +1,7 @@
 import type { ClientOptions, ProductClient } from '@lic/client';
 import type { NodeClientOptions } from '@lic/client/node';
 import type { Runtime } from '@lic/interfaces';
-import { fileKinds } from '../files/file-kinds.ts';
-import { readAnyText } from '../files/read-file.ts';
+import { readLicenseText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
 import { clientOfSources, type Routed } from './routed-clients.ts';
 import {
@@ -73,7 +72,7 @@ export async function seatClientOptions(
 async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean): Promise<string | undefined> {
   if (trial === undefined) return undefined;
   try {
-    return (await readAnyText(trial, fileKinds.license)).text;
+    return await readLicenseText(trial);
   } catch (error) {
     if (hasOtherSource) return undefined;
     throw error;

@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { fileRefusals } from '../files/read-file.ts';
+import { fileRefusals } from '../files/file-kinds.ts';
 
 /** The codes of errors in the command line or the configuration. They exit with 2, and other errors with 1. */
 export const usageErrorCodes: ReadonlySet<string> = new Set([

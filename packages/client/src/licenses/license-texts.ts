@@ -1,10 +1,9 @@
+import { decodeLicenseFile } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { decodeText, withLineFeeds } from '@lic/interfaces/internal';
+import { withLineFeeds } from '@lic/interfaces/internal';
 
 /** The most licenses in one file. */
 export const fileLicensesMax = 256;
-/** A lower bound for a license's size. Text without a zero byte in this many bytes is not UTF-16. */
-const narrowBytesMin = 256;
 
 /**
  * The licenses in a file's content, without the text that a mail puts around them. Each keeps its line numbers. Text
@@ -31,36 +30,9 @@ export function oneLicenseIn(content: string | Uint8Array): string {
     .join('\n');
 }
 
-/**
- * Removes the trailing zeros that a program leaves if it writes a whole buffer. One of them may belong to a character
- * in UTF-16.
- */
-function withoutPadding(bytes: Uint8Array): Uint8Array {
-  // A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
-  if (bytes.indexOf(0) >= narrowBytesMin && bytes[0]! < 0xfe) return bytes.subarray(0, bytes.indexOf(0));
-  const length = bytes.findLastIndex((byte) => byte !== 0) + 1 || bytes.length;
-  return bytes.subarray(0, length + (bytes.subarray(0, length).includes(0) ? length % 2 : 0));
-}
-
-/**
- * The text of a license file or a settings file, whose lines may come from different editors. Throws `FILE_ENCODING`.
- */
-export function textOfFile(content: Uint8Array, subject: string): string {
-  const bytes = withoutPadding(content);
-  const { text, encoding } = decodeText(bytes, subject);
-  if (encoding !== 'Windows-1252') return text;
-  // Each character stands for one byte, after a mark of UTF-8.
-  const unmarked = bytes.subarray(bytes.length - text.length);
-  const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
-  return text.replaceAll(/[^\r\n]+/g, (line, at: number) => {
-    const inUtf8 = utf8.decode(unmarked.subarray(at, at + line.length));
-    return inUtf8.includes('\uFFFD') ? line : inUtf8;
-  });
-}
-
 function decoded(content: string | Uint8Array): string {
   try {
-    return typeof content === 'string' ? content : textOfFile(content, 'The license');
+    return typeof content === 'string' ? content : decodeLicenseFile(content, 'The license');
   } catch (cause) {
     throw new LicError('LICENSE_INVALID', errorMessage(cause), { cause });
   }

@@ -1,9 +1,9 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, posix, resolve, win32 } from 'node:path';
+import { decodeLicenseFile } from '@lic/core/internal';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
-import { textOfFile } from '../licenses/license-texts.ts';
 import { mustBe } from '../options/arguments.ts';
 import { homeDirectory } from './directories.ts';
 
@@ -86,7 +86,7 @@ function readList(file: string): string {
     isFound = true;
     if (!stats.isFile() || stats.size > serverFileBytesMax)
       throw new Error(`it is not a file of at most ${serverFileBytesMax} bytes`);
-    return textOfFile(readFileSync(file), 'its content');
+    return decodeLicenseFile(readFileSync(file), 'its content');
   } catch (cause) {
     if (!isFound && ['ENOENT', 'ENOTDIR', 'EACCES'].includes(errorCode(cause))) return '';
     const message = `The list of license servers in ${file} can't be read: ${errorMessage(cause).replace(/\.$/, '')}.`;

@@ -3,6 +3,7 @@
 export type { Failure, Me, Outcome, StatusEvent } from './answers.ts';
 export { chooseRows, type MarkedColumn, type RowChoice } from './spreadsheet/choose-rows.ts';
 export {
+  decodeSheet,
   hasSurplusCells,
   isData,
   looksLikeTotal,

@@ -1,4 +1,4 @@
-import { readStaffList } from '@lic/http-api/internal/users';
+import { decodeSheet, readStaffList } from '@lic/http-api/internal/users';
 import { LicError } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
 import { Callout } from '../../parts/blocks.tsx';
@@ -41,8 +41,9 @@ export async function staffListIn(form: FormData): Promise<StaffList> {
   if (!(file instanceof File) || file.size > fileBytesMax)
     throw new LicError('INVALID_ARGUMENT', `Choose a staff list no larger than ${bytesText(fileBytesMax)}.`);
   const [column] = linesIn(form, 'column');
-  return readStaffList(new Uint8Array(await file.arrayBuffer()), {
-    subject: `The staff list ${file.name}`,
+  const subject = `The staff list ${file.name}`;
+  return readStaffList(await decodeSheet(new Uint8Array(await file.arrayBuffer()), subject), {
+    subject,
     column,
     only: linesIn(form, 'only'),
     ignore: linesIn(form, 'ignore'),

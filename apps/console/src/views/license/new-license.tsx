@@ -1,5 +1,5 @@
+import { decodeLicenseFile } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { decodeText, unicodeText } from '@lic/interfaces/internal';
 import { protocolLimits } from '@lic/protocol/internal';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { droppedFiles, isDraggingFiles } from '../../page/dropped-files.ts';
@@ -52,6 +52,5 @@ async function tryFiles(files: readonly File[]): Promise<DryRun> {
 }
 
 async function textOf(file: File): Promise<string> {
-  const subject = `The license file ${file.name}`;
-  return unicodeText(decodeText(new Uint8Array(await file.arrayBuffer()), subject), subject);
+  return decodeLicenseFile(new Uint8Array(await file.arrayBuffer()), `The license file ${file.name}`);
 }

@@ -92,7 +92,7 @@ it('signs what a catalog says, or refuses it', { tags: 'slow' }, async () => {
     const features = `[{ name: cad, version: "1", ${field} }]`;
     await writeFile(
       directory.at('office/catalog.yaml'),
-      `# Größen\nvendor: acme\nproducts:\n${space}p: { features: ${features} }`,
+      `${encoding === 'utf16le' ? '\uFEFF' : ''}# Größen\nvendor: acme\nproducts:\n${space}p: { features: ${features} }`,
       encoding,
     );
     const out = directory.at(`${++orders}.lic`);
@@ -103,5 +103,8 @@ it('signs what a catalog says, or refuses it', { tags: 'slow' }, async () => {
   expect(await issue('vendorData: Größe=XL', 'latin1')).toContain('Windows-1252');
   expect(await issue('count: 5.000', 'utf8')).toContain('line 4: 5.000 may mean 5000 or 5');
   expect(await issue('vendorData: Größe=XL', 'utf16le')).toBe('Größe=XL');
-  expect(await issue('vendorData: XL', 'latin1', '\u00a0')).toBe('XL');
+  expect(await issue('vendorData: XL', 'latin1')).toBe('XL');
+  expect(await issue('vendorData: "#1 Größe"', 'latin1')).toContain('Windows-1252');
+  expect(await issue('vendorData: XL', 'utf8', '\u00a0')).toBe('XL');
+  expect(await issue('vendorData: XL', 'latin1', '\u00a0')).toContain('Windows-1252');
 });

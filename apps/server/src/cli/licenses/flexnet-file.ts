@@ -1,5 +1,5 @@
 import { otherMakerOf } from '@lic/flexnet';
-import type { DecodedText } from '@lic/interfaces/internal';
+import type { DecodedText } from '@lic/text/internal';
 import type { FileKind } from '../../files/file-kinds.ts';
 import { readAnyText } from '../../files/read-file.ts';
 import { usageError } from '../../system/usage-error.ts';

@@ -1,8 +1,7 @@
 import { featureEndMs, type License, parseLicense, splitLicenses, type Terms } from '@lic/core';
 import { endText } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
+import { readLicenseText } from '../../files/read-file.ts';
 
 /** Features or licenses that one warning names; the others are counted. */
 const namedMax = 5;
@@ -42,7 +41,7 @@ async function hostIdWarnings(terms: Terms): Promise<readonly string[]> {
 /** None if the file is missing, or is something else. */
 async function licensesIn(path: string): Promise<readonly License[]> {
   try {
-    return splitLicenses(await readText(path, fileKinds.license)).map((text) => parseLicense(text));
+    return splitLicenses(await readLicenseText(path)).map((text) => parseLicense(text));
   } catch (error) {
     if (isLicError(error)) return [];
     throw error;

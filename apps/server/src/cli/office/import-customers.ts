@@ -1,4 +1,5 @@
 import type { RowChoice } from '@lic/http-api/internal';
+import { decodeSheet } from '@lic/http-api/internal';
 import { plural } from '@lic/interfaces/internal';
 import { carryOutImport, type ImportPlan, planImport, type RowProblem } from '@lic/vendor/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -33,7 +34,8 @@ export async function importCustomers(path: string, options: ImportOptions): Pro
   const isLarge = bytes.length >= largeFileBytes;
   if (isLarge) printError(`Reading ${path}`);
   await using local = await openLocalOffice(options);
-  const file = readCustomers(bytes, subjectOf(path, fileKinds.customers), {
+  const subject = subjectOf(path, fileKinds.customers);
+  const file = readCustomers(await decodeSheet(bytes, subject), subject, {
     headings: byColumn('--column', options.column),
     defaults: byColumn('--default', options.default),
     maps: valueMapsOf(options.map),

@@ -19,7 +19,7 @@ import { enlargeThreadPool, exitNow, exitSoon } from '../../daemon/thread-pool.t
 import { checkNotMoving } from '../../daemon/unfinished-move.ts';
 import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
-import { fileRefusals } from '../../files/read-file.ts';
+import { fileRefusals } from '../../files/file-kinds.ts';
 import { writeOnce } from '../../output/background-output.ts';
 import { jsonError } from '../../output/json-error.ts';
 import { visible } from '../../output/print.ts';

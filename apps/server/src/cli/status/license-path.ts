@@ -5,7 +5,7 @@ import { serversOfLicense } from '@lic/flexnet';
 import { errorMessage } from '@lic/interfaces';
 import { requireTransports } from '../../config/address.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
-import { readAnyText } from '../../files/read-file.ts';
+import { readLicenseText } from '../../files/read-file.ts';
 import { printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -44,7 +44,7 @@ async function readEntry(entry: string, source: string): Promise<readonly PathSe
       address,
       isSchemeAssumed: !hasScheme,
     }));
-  const { text } = await readAnyText(entry, fileKinds.flexnetLicense);
+  const text = await readLicenseText(entry, fileKinds.flexnetLicense);
   const servers = text.trimStart().startsWith('{')
     ? parseLicense(splitLicenses(text)[0]).servers.map(({ address }) => ({ address, isSchemeAssumed: false }))
     : parseServers(serversOfLicense(text).join(), entry).map((address) => ({ address, isSchemeAssumed: true }));

@@ -1,5 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import { decodeText, type Encoding, plain, withLineFeeds } from '@lic/interfaces/internal';
+import { plain, withLineFeeds } from '@lic/interfaces/internal';
+import { type DecodedText, decodeAnyText, type Encoding } from '@lic/text/internal';
 import Papa from 'papaparse';
 import { withoutTextMarks } from './text-cell.ts';
 
@@ -30,12 +31,16 @@ const totalLabel =
   /^(?:(?:grand |sub-?)?totals?|sum|(?:gesamt|zwischen)?summe|(?:ins)?gesamt|(?:gesamt)?ergebnis)(?:[ :][ \d()]*)?$/i;
 
 /**
- * Reads a CSV file, whatever its encoding and delimiter. Throws `FILE_ENCODING`, and `INVALID_ARGUMENT` for a workbook
- * or broken quotes. `subject` begins the error's message.
+ * Decodes a CSV file, whatever its encoding. Throws `FILE_ENCODING`, and `INVALID_ARGUMENT` for a workbook. `subject`
+ * begins the error's message.
  */
-export function readRows(bytes: Uint8Array, subject: string): Sheet {
+export async function decodeSheet(bytes: Uint8Array, subject: string): Promise<DecodedText> {
   if (isWorkbook(bytes)) throw refusal(subject, 'it is a workbook. Save it as "CSV UTF-8"');
-  const { text, encoding } = decodeText(bytes, subject);
+  return await decodeAnyText(bytes, subject);
+}
+
+/** Reads a CSV file, whatever its delimiter. Throws `INVALID_ARGUMENT` for broken quotes. */
+export function readRows({ text, encoding }: DecodedText, subject: string): Sheet {
   return { rows: rowsOf(withLineFeeds(text), subject), encoding, endsWithLineBreak: /[\r\n]$/.test(text) };
 }
 

@@ -1,11 +1,13 @@
 import { isLicError } from '@lic/interfaces';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { decodeSheet } from '../spreadsheet/read-rows.ts';
 import { keysCsv } from './keys-csv.ts';
 import { readStaffList } from './staff-list.ts';
 
-const read = (content: string | Uint8Array, column?: string) =>
-  readStaffList(typeof content === 'string' ? Buffer.from(content) : content, { subject: 'The list', column });
+const subject = 'The list';
+const read = (text: string, column?: string) => readStaffList({ text, encoding: 'UTF-8' }, { subject, column });
+const readFile = async (bytes: Uint8Array) => readStaffList(await decodeSheet(bytes, subject), { subject });
 const csvOf = (names: readonly string[]) => keysCsv(names.map((name) => ({ name, text: 'k' })));
 
 it.each([
@@ -20,8 +22,14 @@ it.each([
   ['a repeated header', 'login\nann\nlogin\njo\u0308rg'],
   ['UTF-16 with tabs', Buffer.from('\ufeffteam\tlogin\na\tann\nb\tjörg', 'utf16le')],
   ['Windows-1252', Buffer.from('ann\njörg', 'latin1')],
-])('reads a list with %s', (_, content) => {
-  expect(read(content).names).toEqual(['ann', 'jörg']);
+])('reads a list with %s', async (_, content) => {
+  expect((await readFile(Buffer.from(content))).names).toEqual(['ann', 'jörg']);
+});
+
+it('asks to check a name that was read as Windows-1252, and only such a name', async () => {
+  const { warnings } = await readFile(Buffer.from('ann\njosé', 'latin1'));
+  expect(warnings).toContainEqual(expect.stringContaining('If "josé" is wrong'));
+  expect((await readFile(Buffer.from('ann\njosé'))).warnings.join()).not.toContain('Windows-1252');
 });
 
 it.each([
@@ -34,8 +42,8 @@ it.each([
   ['login\n1.23E+11', 'row 2 has "1.23E+11"'],
   ['a'.repeat(129), 'more than 128'],
   ['PK\x03\x04', 'workbook'],
-])('refuses %j', (content, why) => {
-  expect(() => read(content)).toThrow(why);
+])('refuses %j', async (content, why) => {
+  await expect(readFile(Buffer.from(content))).rejects.toThrow(why);
 });
 
 it('does not take a user for a heading', () => {
@@ -114,7 +122,7 @@ it('finds marks by their heading if the column of names was chosen by its number
 
 const statuses = 'login,Status,Site\nann,Active,"Ulm, Ost"\nbo,Disabled,Rome\ncy,,Rome\ndi,On leave,Rome';
 const choose = (choice: { only?: string[]; ignore?: string[] }) =>
-  readStaffList(Buffer.from(statuses), { subject: 'The list', ...choice });
+  readStaffList({ text: statuses, encoding: 'UTF-8' }, { subject, ...choice });
 
 it.each([
   [{ only: ['status=ACTIVE,'] }, ['ann', 'cy']],

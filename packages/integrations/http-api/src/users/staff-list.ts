@@ -1,5 +1,6 @@
 import { doubtAbout } from '@lic/core/internal';
 import { protocolLimits } from '@lic/protocol/internal';
+import type { DecodedText } from '@lic/text/internal';
 import { chooseRows, type MarkedColumn, type RowChoice } from '../spreadsheet/choose-rows.ts';
 import {
   hasSurplusCells,
@@ -49,12 +50,12 @@ const otherHeading = /^(?:names?|account(?:name)?|e?mail(?:address)?|userprincip
 const chooseColumn = 'Rename the user name column to "login", or choose the column';
 
 /**
- * Reads the names in a CSV file, or in a text with one name on each line. Throws `FILE_ENCODING`, and
- * `INVALID_ARGUMENT` for a list that is empty, damaged or ambiguous.
+ * Reads the names in a CSV file, or in a text with one name on each line. Throws `INVALID_ARGUMENT` for a list that
+ * is empty, damaged or ambiguous.
  */
-export function readStaffList(bytes: Uint8Array, options: StaffListOptions): StaffList {
+export function readStaffList(file: DecodedText, options: StaffListOptions): StaffList {
   const { subject } = options;
-  const { rows, encoding } = readRows(bytes, subject);
+  const { rows, encoding } = readRows(file, subject);
   const { index, header } = columnOf(rows, options);
   const nameOf = (row: Row): string => row.cells[index] ?? '';
   const body = rows.filter((row) => isData(row, header));

@@ -8,7 +8,7 @@ import {
 } from '@lic/core/internal';
 import { parseYaml, yamlProblem } from '@lic/core/internal/yaml';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { type DecodedText, unicodeText } from '@lic/interfaces/internal';
+import { decodeLeniently, decodeText } from '@lic/text/internal';
 import * as z from 'zod';
 import { checkInput } from './check-input.ts';
 
@@ -133,10 +133,14 @@ export function earlyMovesOf({ earlyMoves }: Catalog['activation'], machines: nu
   return Math.max(sharedMovesMin, Math.ceil((machines * Number(earlyMoves.slice(0, -1))) / 100));
 }
 
-/** Like {@link parseCatalog}. Throws `FILE_ENCODING` if more than comments depend on a guessed encoding. */
-export function catalogIn(file: DecodedText, path: string): Catalog {
-  const catalog = parseCatalog(file.text, path);
-  if (/[^\0-\x7f]/.test(JSON.stringify(catalog))) unicodeText(file, `The catalog ${path}`);
+/** Like {@link parseCatalog}, for a file. Only its comments may have invalid bytes; otherwise it throws `FILE_ENCODING`. */
+export function catalogIn(bytes: Uint8Array, path: string): Catalog {
+  const assertValid = (): void => void decodeText(bytes, `The catalog ${path}`);
+  const text = decodeLeniently(bytes);
+  if (/\0|^[^#\r\n]*\uFFFD/m.test(text)) assertValid();
+  const catalog = parseCatalog(text, path);
+  // A `#` within a value does not begin a comment.
+  if (JSON.stringify(catalog).includes('\uFFFD')) assertValid();
   return catalog;
 }
 

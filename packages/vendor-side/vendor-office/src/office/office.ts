@@ -3,7 +3,7 @@ import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
-import { decodeText, plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/interfaces/internal';
 import { refusal } from '../causes/cause.ts';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
 import { type CustomerRecord, customerRecord } from '../customers/customer-record.ts';
@@ -276,8 +276,7 @@ export class Office {
   async catalog(): Promise<Catalog> {
     const path = this.store.locate(catalogName);
     const bytes = (await this.store.read(catalogName)) ?? Buffer.alloc(0);
-    if (!this.#parsed?.bytes.equals(bytes))
-      this.#parsed = { bytes, catalog: catalogIn(decodeText(bytes, `The catalog ${path}`), path) };
+    if (!this.#parsed?.bytes.equals(bytes)) this.#parsed = { bytes, catalog: catalogIn(bytes, path) };
     return this.#parsed.catalog;
   }
 

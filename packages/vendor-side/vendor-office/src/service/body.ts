@@ -1,5 +1,5 @@
-import { errorCode, type HttpExchange, LicError } from '@lic/interfaces';
-import { decodeText } from '@lic/interfaces/internal';
+import { errorCode, type HttpExchange, isLicError, LicError } from '@lic/interfaces';
+import { decodeText } from '@lic/text/internal';
 import type * as z from 'zod';
 import { checkInput } from '../input/check-input.ts';
 import { serviceLimits } from './admission.ts';
@@ -17,11 +17,12 @@ export function readBody(exchange: HttpExchange, bytesMax: number = serviceLimit
 }
 
 /** Parses a JSON body. Throws `REQUEST_INVALID`, without the parser's message, which could quote a key. */
-export function parseJson(body: Uint8Array | string): unknown {
+export function parseJson(body: Uint8Array): unknown {
   try {
-    return JSON.parse(typeof body === 'string' ? body : decodeText(body, 'The request').text);
-  } catch {
-    throw new LicError('REQUEST_INVALID', 'The request is not JSON, or is truncated.');
+    return JSON.parse(decodeText(body, 'The request'));
+  } catch (error) {
+    const why = isLicError(error, 'FILE_ENCODING') ? error.message : 'The request is not JSON, or is truncated.';
+    throw new LicError('REQUEST_INVALID', why);
   }
 }
 

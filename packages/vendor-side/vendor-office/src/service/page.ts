@@ -1,5 +1,5 @@
 import { type HttpExchange, LicError } from '@lic/interfaces';
-import { decodeText } from '@lic/interfaces/internal';
+import { decodeAnyText } from '@lic/text/internal';
 import type { Office } from '../office/office.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema } from '../sales/messages.ts';
@@ -63,8 +63,10 @@ function textIn(form: FormData, name: string): string {
 
 async function requestIn(form: FormData): Promise<unknown> {
   const [file, text] = [form.get('file'), textIn(form, 'request')];
-  if (file instanceof Blob && file.size > 0)
-    return pastedRequest(decodeText(new Uint8Array(await file.arrayBuffer()), 'The request').text);
+  if (file instanceof Blob && file.size > 0) {
+    const uploaded = await decodeAnyText(new Uint8Array(await file.arrayBuffer()), 'The request');
+    return pastedRequest(uploaded.text);
+  }
   if (text === '') throw new LicError('REQUEST_INVALID', 'Choose the request file, or paste its text.');
   return pastedRequest(text);
 }

@@ -1,7 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { formatHostingSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { decodeText } from '@lic/interfaces/internal';
+import { decodeAnyText } from '@lic/text/internal';
 import * as z from 'zod';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { type Catalog, parseCatalog } from '../input/catalog.ts';
@@ -175,7 +175,8 @@ function logged<Result>({ office, clerk }: CallContext, text: string, work: () =
 
 /** Reads the catalog without parsing it, so that an invalid one can be corrected. */
 async function catalogText(store: OfficeStore): Promise<string> {
-  return decodeText((await store.read(catalogName)) ?? Buffer.alloc(0), 'The catalog').text;
+  const { text } = await decodeAnyText((await store.read(catalogName)) ?? Buffer.alloc(0), 'The catalog');
+  return text;
 }
 
 /** A form and a shell on Windows change the line ends. */

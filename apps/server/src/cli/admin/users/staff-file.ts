@@ -1,5 +1,5 @@
 import type { RowChoice } from '@lic/http-api/internal';
-import { readStaffList } from '@lic/http-api/internal/users';
+import { decodeSheet, readStaffList } from '@lic/http-api/internal/users';
 import { plural } from '@lic/interfaces/internal';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { readBytes, subjectOf } from '../../../files/read-file.ts';
@@ -29,7 +29,8 @@ export async function readStaffFile(
   marked: 'skip' | 'keep',
 ): Promise<readonly string[]> {
   const bytes = await readBytes(path, fileKinds.staff);
-  const list = readStaffList(bytes, { subject: subjectOf(path, fileKinds.staff), column, only, ignore });
+  const subject = subjectOf(path, fileKinds.staff);
+  const list = readStaffList(await decodeSheet(bytes, subject), { subject, column, only, ignore });
   const { names, heading, warnings, markedRows } = list;
   const place = heading === undefined ? `, beginning with "${names[0]}"` : ` in the column "${heading}"`;
   printError(plain(`${path} has ${plural(names.length, 'name')}${place}.`));

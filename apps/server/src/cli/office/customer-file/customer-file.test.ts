@@ -1,3 +1,4 @@
+import { decodeSheet } from '@lic/http-api/internal';
 import { isLicError } from '@lic/interfaces';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -21,8 +22,10 @@ const row = {
   kind: 'hosted',
 } as const;
 
-const read = (content: string | Buffer, options?: Parameters<typeof readCustomers>[2]) =>
-  readCustomers(Buffer.from(content), 'The file', options);
+const subject = 'The file';
+const read = (text: string, options?: Parameters<typeof readCustomers>[2]) =>
+  readCustomers({ text, encoding: 'UTF-8' }, subject, options);
+const readFile = async (bytes: Uint8Array) => readCustomers(await decodeSheet(bytes, subject), subject);
 
 it.each([
   ['semicolons and local values', file.replaceAll(',', ';').replace('25;2027-12-31', '25,00;31.12.2027'), 2],
@@ -31,8 +34,8 @@ it.each([
   ['other letter case', `${header.toUpperCase()}\r\n${line.replace('hosted', 'Hosted')}`, 2],
   ['common headings', `Customer ID,Licensee,E-mail,License key,Product,Quantity,Expires,Kind\n${line}`, 2],
   ['UTF-16 and tabs', Buffer.from(`\ufeff${file.replaceAll(',', '\t')}`, 'utf16le'), 2],
-])('reads a file with %s', (_, content, number) => {
-  expect(read(content)).toEqual({
+])('reads a file with %s', async (_, content, number) => {
+  expect(await readFile(Buffer.from(content))).toEqual({
     rows: [{ ...row, line: number }],
     problems: [],
     warnings: [],
@@ -46,8 +49,11 @@ it.each(['1 200', "1'200", '１２００'])('reads %s seats', (seats) => {
   expect(read(file.replace('25', seats)).rows).toMatchObject([{ seats: 1200 }]);
 });
 
-it('warns that Windows-1252 is a guess', () => {
-  expect(read(Buffer.from(file, 'latin1'))).toMatchObject({ rows: [row], warnings: [{ code: 'ENCODING_GUESSED' }] });
+it('warns that Windows-1252 is a guess', async () => {
+  expect(await readFile(Buffer.from(file, 'latin1'))).toMatchObject({
+    rows: [row],
+    warnings: [{ code: 'ENCODING_GUESSED' }],
+  });
 });
 
 it("maps another system's columns, and fills in what it lacks", () => {

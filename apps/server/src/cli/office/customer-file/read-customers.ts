@@ -9,6 +9,7 @@ import {
   readRows,
   refusal,
 } from '@lic/http-api/internal';
+import type { DecodedText } from '@lic/text/internal';
 import type { CustomerRow, ExcludedRow, RowProblem } from '@lic/vendor/internal';
 import type * as z from 'zod';
 import { markedColumnText } from '../../../system/marked-columns.ts';
@@ -38,9 +39,9 @@ export interface CustomerFile {
   readonly ignoredColumns: readonly string[];
 }
 
-/** Reads a file of customers. Throws `FILE_ENCODING` or `INVALID_ARGUMENT` if it can't tell the rows and columns. */
-export function readCustomers(bytes: Uint8Array, subject: string, options: ReadOptions = {}): CustomerFile {
-  const sheet = readRows(bytes, subject);
+/** Reads a file of customers. Throws `INVALID_ARGUMENT` if it can't tell the rows and columns. */
+export function readCustomers(file: DecodedText, subject: string, options: ReadOptions = {}): CustomerFile {
+  const sheet = readRows(file, subject);
   const layout = layoutOf(sheet.rows, subject, options);
   const { header } = layout;
   const body = sheet.rows.filter((row) => isData(row, header));

@@ -1,6 +1,6 @@
 // The steps of a replacement that read or change a server's files. They run as the owner of those files.
 import { existsSync } from 'node:fs';
-import { readdir, readFile, rename, stat } from 'node:fs/promises';
+import { readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { peekOwner } from '@lic/consensus/internal';
@@ -10,7 +10,9 @@ import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
 import { logDirectory, usageDirectory } from '../../../config/data-paths.ts';
 import { readServerConfig } from '../../../config/server-config.ts';
+import { fileKinds } from '../../../files/file-kinds.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
+import { readText } from '../../../files/read-file.ts';
 import { replaceFile } from '../../../files/replace-file.ts';
 import { identityName, loadOrMakeIdentity, readIdentity, writeNew } from '../../../keys/key-files.ts';
 import { readLicenses } from '../../../keys/license-input.ts';
@@ -114,7 +116,7 @@ export async function renewIdentity(path: string, site: readonly LocalServer[]):
     // The file is not this server's alone, so its configuration names another one.
     const name = `identity-${time}.key`;
     await writeNew(join(dirname(path), name), (await ed25519Scheme.generate()).privateKeyPem, 0o600);
-    const document = parseDocument(await readFile(path, 'utf8'));
+    const document = parseDocument(await readText(path, fileKinds.configuration));
     document.set('identity', name);
     await replaceFile(path, document.toString({ lineWidth: 0 }), (await stat(path)).mode);
   }

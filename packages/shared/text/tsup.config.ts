@@ -1,0 +1,3 @@
+import { preset } from '../../../tooling/bundling/tsup.ts';
+
+export default preset({ entry: ['src/internal.ts'], platform: 'neutral' });
