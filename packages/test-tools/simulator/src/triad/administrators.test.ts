@@ -12,7 +12,7 @@ const unauthorized = { t: 'error', code: 'UNAUTHORIZED' };
 /** The signing context for a request to the server on this connection. */
 function scopeOf(link: ScriptedLink): ProofScope {
   const welcome = link.received.find((message) => message.t === 'welcome');
-  return { server: welcome!.server.key, challenge: welcome!.challenge! };
+  return { server: welcome!.server.key, challenge: welcome!.challenge };
 }
 
 const drain = (id: number): AdminMessage => ({ t: 'admin', id, request: { verb: 'drain', server: '3' } });
