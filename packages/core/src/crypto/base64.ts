@@ -17,7 +17,7 @@ export const decodeBase64 = (text: string): Uint8Array<ArrayBuffer> | null => de
 
 const decode = (coder: BytesCoder, text: string): Uint8Array<ArrayBuffer> | null => {
   try {
-    return coder.decode(text) as Uint8Array<ArrayBuffer>;
+    return coder.decode(text);
   } catch {
     return null;
   }
