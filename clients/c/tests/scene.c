@@ -21,6 +21,7 @@ struct scene *scene_new(void) {
   CHECK(scene != NULL && license != NULL);
   CHECK(json_parse(&license->files, files, strlen(files), JSON_LICENSE));
   CHECK(entitlements_read(&license->entitlements, &license->files));
+  text_copy(license->hash, sizeof license->hash, "hash");
   scene->trust.licenses = license;
   engine_init(&scene->engine, &scene->clock, &scene->trust, &identity, &addresses);
   scene->engine.timeout_ms = 10000;

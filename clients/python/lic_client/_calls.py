@@ -308,7 +308,7 @@ class Calls:
 
     def _origin_of(self, answer: Message) -> Origin:
         assert self.issuer is not None
-        return Origin(self.issuer, answer.get("licenseHash"))
+        return Origin(self.issuer, answer["licenseHash"])
 
     def _granted(self, call: Call, answer: Message) -> None:
         grants = [answer["grant"], *answer.get("more", ())]

@@ -9,7 +9,6 @@ from __future__ import annotations
 from typing import NamedTuple, Sequence
 
 from ._coverage import Claim, Covered, NotCovered, Use, check_coverage, check_request
-from ._encoding import Message
 from ._issuer import License, Origin
 from .errors import NotTrusted
 
@@ -38,8 +37,6 @@ def check_new(
         error = issuer.license if isinstance(issuer.license, NotTrusted) else None
         return Unverified(error) if origin.fetch() else None
     coverage = check_coverage(license.entitlements, claim, now_ms, held)
-    if origin.license_hash is None and not _agrees(coverage, claim) and not origin.fetch():
-        return None
     if isinstance(coverage, Covered):
         return Cover(license, coverage)
     # The grant may be older than a reload.
@@ -66,12 +63,3 @@ def check_held(
     if origin.issuer.key in own.license.server_keys:
         return own
     return refusal if origin.fetch() else None
-
-
-def _agrees(coverage: Covered | NotCovered, claim: Claim) -> bool:
-    """Whether the license covers the claim with the values that the server states. If not, it may be outdated."""
-    if isinstance(coverage, NotCovered):
-        return False
-    stated: Message = {name: claim.answer.get(name) for name in ("expiresAtMs", "vendorData", "takes")}
-    licensed = {"expiresAtMs": coverage.expires_at_ms, "vendorData": coverage.vendor_data, "takes": coverage.takes}
-    return claim.kind == "consumption" or stated == licensed

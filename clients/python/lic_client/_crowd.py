@@ -41,5 +41,4 @@ def last_tries_in_s(lease: LeaseSpan) -> float:
 
 def crowd_in(announcement: Message) -> Crowd:
     """Reads the settings of a welcome, or the answer to a heartbeat."""
-    return_over_ms = announcement.get("returnOverMs", 0)
-    return Crowd(return_over_ms / 1000, announcement.get("spreadOverMs", return_over_ms / 2) / 1000)
+    return Crowd(announcement.get("returnOverMs", 0) / 1000, announcement.get("spreadOverMs", 0) / 1000)

@@ -69,8 +69,7 @@ class Holdings:
         if holding is None or _seats_in(holding.grant) != _seats_in(grant):
             return False
         # An answer that still awaits its check keeps the license that it has named.
-        named = holding.origin.license_hash or origin.license_hash
-        holding.origin = Origin(origin.issuer, named if holding.cover is None else None)
+        holding.origin = Origin(origin.issuer, holding.origin.license_hash if holding.cover is None else None)
         holding.grant = {**holding.grant, "leaseMs": min(holding.grant["leaseMs"], grant["leaseMs"])}
         return True
 

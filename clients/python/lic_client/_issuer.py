@@ -42,7 +42,10 @@ class Issuer:
 
 
 class Origin:
-    """The server that an answer came from, and the license that the answer names (none before 0.2.0)."""
+    """The server that an answer came from, and the license that the answer names.
+
+    A held grant has no `license_hash`, since it is checked against the license of the newest welcome.
+    """
 
     def __init__(self, issuer: Issuer, license_hash: str | None = None) -> None:
         self.issuer, self.license_hash = issuer, license_hash

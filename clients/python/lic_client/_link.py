@@ -10,7 +10,7 @@ from ._addresses import Address
 from ._encoding import Message, given
 from ._issuer import Issuer
 from ._lease import Clock
-from ._messages import parse_message
+from ._messages import PROTOCOL, parse_message
 from ._processes import has_process_ended
 from ._trust import Trust
 from ._version import __version__
@@ -148,7 +148,7 @@ class Link:
     def opened(self, certificate_sha256: str | None) -> None:
         """Messages can be sent from here on. A connection without TLS has no certificate."""
         self._certificate_sha256 = certificate_sha256
-        hello = {"t": "hello", "protocol": {"min": 1, "max": 3}, "agent": f"lic-python {__version__}"}
+        hello = {"t": "hello", "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "agent": f"lic-python {__version__}"}
         known, prove = self._dialler.trust.license_hash, self._dialler.prove
         access = prove(self._nonce, certificate_sha256) if prove and certificate_sha256 else None
         process = self._dialler.own_process()
@@ -182,5 +182,8 @@ class Link:
         if answer["t"] != "welcome":
             raise ValueError("not a welcome")
         self.issuer = self._dialler.trust.check(answer, self._nonce, self._certificate_sha256)
+        if answer.get("bookings") is not True:
+            why = "it is too old for this product, so ask its administrator to upgrade it"
+            raise LicenseError("PROTOCOL_UNSUPPORTED", why)
         self.welcome = self.view = answer
         self.welcomed_at = self._dialler.clock().monotonic

@@ -10,6 +10,8 @@ from ._encoding import Message
 
 Check = Callable[[object], bool]
 
+# The one version of the protocol that this client speaks.
+PROTOCOL = 3
 # The largest whole number that JSON carries exactly.
 NUMBER_MAX = 2**53
 
@@ -108,14 +110,13 @@ _CONSUMPTION = _object({"resetsAtMs": is_number, "takes": _TAKES}, left=is_numbe
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
 _HINT = _object(addresses=_list(_text))
 _CROWD = {"returnOverMs": _duration, "spreadOverMs": _duration}
-_NAMED = {"licenseHash": _text}
 _TRIED = {"sources": _list(_object(code=_text))}
 # Only a denial leaves no session, and so has epoch 0.
 _OF_SESSION = {"seq": _whole(), "epoch": _whole(1)}
 
 _BY_TYPE: dict[str, Check] = {
     "welcome": _object(
-        protocol=_whole(1, 3),
+        protocol=_whole(PROTOCOL, PROTOCOL),
         servers=_list(_HINT),
         control=_or_null(_HINT),
         server=_object(key=_text, name=_text),
@@ -124,15 +125,15 @@ _BY_TYPE: dict[str, Check] = {
         settings=_object(_CROWD, repeatAfterMs=_duration, leaseMs=_duration),
     ),
     "control": _object(state=_text, term=_whole(), control=_or_null(_HINT)),
-    "granted": _object({**_NAMED, "more": _list(_GRANT)}, grant=_GRANT, **_OF_SESSION),
+    "granted": _object({"more": _list(_GRANT)}, grant=_GRANT, licenseHash=_text, **_OF_SESSION),
     "queued": _object(place=_object(position=_whole()), **_OF_SESSION),
     "denied": _object(
         denial=_object({"leftMs": is_number, **_TRIED}, code=_text, message=_text), seq=_whole(), epoch=_whole()
     ),
-    "borrowed": _object(token=_text, **_OF_SESSION),
-    "consumed": _object(_NAMED, consumption=_CONSUMPTION, **_OF_SESSION),
+    "borrowed": _object(token=_text, licenseHash=_text, **_OF_SESSION),
+    "consumed": _object(consumption=_CONSUMPTION, licenseHash=_text, **_OF_SESSION),
     "resumed": _object(
-        _NAMED,
+        licenseHash=_text,
         epoch=_whole(1),
         grants=_list(_GRANT),
         queue=_list(_object({"position": _whole()}, checkoutSeq=_whole())),

@@ -52,7 +52,7 @@ class Session:
         self.waiting_since = math.inf
         # How long the last answer of this server took.
         self.round_trip_s = 0.0
-        self._protocol, self._default_lease_s, self._knows_bookings = 1, 60.0, False
+        self._default_lease_s = 60.0
         # Only the answer to a heartbeat names the lease of a queue entry, so one is sent at once for each new entry.
         self._queue_lease_s, self._has_new_entry = math.inf, False
         self._last_id = self._last_repeat_id = self._last_heartbeat = 0
@@ -87,8 +87,7 @@ class Session:
         self.unbind()
         self.calls.issuer = issuer
         self._first_id_of_link, self.needs_new_link = self._last_id + 1, False
-        self._protocol, self._default_lease_s = welcome["protocol"], welcome["settings"]["leaseMs"] / 1000
-        self._knows_bookings = welcome.get("bookings") is True
+        self._default_lease_s = welcome["settings"]["leaseMs"] / 1000
         self.waiting_since, self._paused_until, self.round_trip_s = math.inf, -math.inf, 0
 
     @property
@@ -206,8 +205,7 @@ class Session:
         if request.seq:
             message.update(session=self._id, epoch=self._epoch, seq=request.seq)
             message.update(awaited=self._unanswered.awaited, attempt=request.attempt)
-        # An older server would refuse the field, so it is decided for each copy.
-        if self._booking and self._knows_bookings and message["t"] == "checkout":
+        if self._booking and message["t"] == "checkout":
             message["booking"] = self._booking
         return message
 
@@ -233,7 +231,7 @@ class Session:
         idle = [
             {"grant": grant, "ms": max(0, round((now.monotonic - holding.active_at) * 1000))}
             for grant, holding in self.calls.holdings.by_id.items()
-            if holding.active_at is not None and self._protocol >= 2
+            if holding.active_at is not None
         ]
         return given(t="heartbeat", session=self._id, epoch=self._epoch, number=self._last_heartbeat, idle=idle or None)
 

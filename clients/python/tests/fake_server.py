@@ -93,7 +93,7 @@ def hash_of(*files: Message) -> str:
 
 
 class FakeServer:
-    """By default it grants every request, and names no license in its answers, like a server before 0.2.0."""
+    """By default it grants every request."""
 
     def __init__(self, *files: Message, key: KeyPair = SERVER) -> None:
         self.files, self.key = files, key
@@ -144,7 +144,7 @@ class FakeServer:
     def welcome(self, hello: Message) -> Message:
         welcome = {
             **{"t": "welcome", "protocol": 3, "nonce": hello["nonce"], "licenseHash": hash_of(*self.files)},
-            **{"server": {"key": self.key.public, "name": "fake"}, "servers": [], "control": None},
+            **{"server": {"key": self.key.public, "name": "fake"}, "servers": [], "control": None, "bookings": True},
             **{"state": "in-control", "term": 1, "settings": {"repeatAfterMs": 60_000, "leaseMs": 60_000}},
             **self.in_welcome,
         }
@@ -194,6 +194,8 @@ class FakeServer:
                 answer = self._answer(request)
                 marks = {name: request[name] for name in ("id", "seq", "number") if name in request}
                 epoch = {} if answer["t"] in ("welcome", "returned") else {"epoch": 1}
+                if answer["t"] in ("granted", "resumed", "consumed", "borrowed"):
+                    marks["licenseHash"] = hash_of(*self.files)
                 _send(connection, {**marks, **epoch, **answer, **self.in_answer.get(answer["t"], {})})
                 self._requests.put(request)
 

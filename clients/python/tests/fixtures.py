@@ -55,8 +55,9 @@ class SessionCase(unittest.TestCase):
 
     def connect(self, key: str = "key", **terms: object) -> None:
         license = license_of(key, **terms)
-        self.issuer = Issuer(key, license, {license.hash: license})
-        self.session.connected({"protocol": 3, "settings": {"leaseMs": 60_000}}, self.issuer)
+        self.verified = {license.hash: license}
+        self.issuer = Issuer(key, license, self.verified)
+        self.session.connected({"settings": {"leaseMs": 60_000}}, self.issuer)
 
     def generate_id(self, byte_count: int) -> str:
         return random_id(byte_count)
@@ -99,7 +100,10 @@ class ScriptedCase(SessionCase):
 
     def answer(self, kind: str, **fields: object) -> None:
         marks = {name: self.last[name] for name in ("id", "seq", "number") if name in self.last}
-        self.session.receive({"t": kind, "epoch": 1, **marks, **fields})
+        self.notify(kind, **{**marks, **fields})
+
+    def notify(self, kind: str, **fields: object) -> None:
+        self.session.receive({"t": kind, "epoch": 1, "licenseHash": self.issuer.key, **fields})
 
     def refuse(self, code: str, retryable: bool = False) -> None:
         self.answer("error", code=code, message="", retryable=retryable)

@@ -35,7 +35,6 @@ class Expiry(CheckCase):
         call = self.checkout()
         self.sent("checkout")
         self.answer("granted", grant={**GRANT, "leaseMs": 1e9})
-        self.fetch(expiresAt=ENDS_SOON)
         self.holding = self.held(call)
 
     def state_after(self, seconds: float) -> str:
@@ -44,7 +43,7 @@ class Expiry(CheckCase):
         return self.holding.state
 
     def test_a_renewal_is_fetched_a_minute_before_and_interrupts_nothing(self) -> None:
-        self.assertEqual((self.state_after(39), self.issuer.fetch_wanted), ("holding", 1))
+        self.assertEqual((self.state_after(39), self.issuer.fetch_wanted), ("holding", 0))
         self.advance(1)
         self.fetch(count=1)
         self.assertEqual(self.state_after(1000), "holding")
@@ -69,10 +68,11 @@ class Servers(CheckCase):
         call = self.call("checkout", feature="compare", count=5)
         self.sent("checkout")
         self.issuer.fetch_begun += 1
-        self.answer("granted", grant={**GRANT, "count": 5})
+        self.answer("granted", grant={**GRANT, "count": 5}, licenseHash="larger")
         self.poll()
         self.issuer.fetched(license_of())
         self.assertEqual(self.updates(call), [])
+        self.verified["larger"] = license_of(count=5)._replace(hash="larger")
         self.fetch(count=5)
         self.held(call)
 
@@ -130,7 +130,7 @@ class Servers(CheckCase):
     def test_the_license_of_a_real_server_does_not_cover_the_units_of_a_fake_one(self) -> None:
         call = self.call("consume", consumption="c1", feature="compare", count=1)
         self.sent("consume")
-        self.answer("consumed", consumption=SEAT)
+        self.answer("consumed", consumption=SEAT, licenseHash="real")
         self.assertEqual(self.updates(call), [])
         self.connect("real", metered="once")
         self.resume()
@@ -139,7 +139,7 @@ class Servers(CheckCase):
 
 class Malformed(CheckCase):
     def test_counts_and_times_must_be_numbers_in_their_range(self) -> None:
-        granted: Message = {"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT}
+        granted: Message = {"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT, "licenseHash": "key"}
         parse_message(json.dumps(granted).encode())
         for value in (-1, math.nan, math.inf, 10**400, "1", True, None, [1]):
             for message in (
@@ -155,6 +155,18 @@ class Malformed(CheckCase):
                 ValueError, parse_message, json.dumps({**granted, "grant": {**GRANT, "count": count}}).encode()
             )
 
+    def test_an_answer_that_grants_must_name_its_license(self) -> None:
+        answers: list[Message] = [
+            {"t": "granted", "grant": GRANT},
+            {"t": "resumed", "grants": [GRANT], "queue": [], "ended": []},
+            {"t": "consumed", "consumption": {**SEAT, "left": 0}},
+            {"t": "borrowed", "token": ""},
+        ]
+        for answer in answers:
+            unnamed = {"seq": 1, "epoch": 1, **answer}
+            parse_message(json.dumps({**unnamed, "licenseHash": "key"}).encode())
+            self.assertRaises(ValueError, parse_message, json.dumps(unnamed).encode())
+
     def test_generated_grants_break_nothing_and_exceed_no_license(self) -> None:
         seeded = random.Random(1)
         values: list[object] = [None, True, -1, 0, 1, 2, 0.5, math.nan, "", "g1", "12", "ending", [], {}, SEAT]
@@ -168,7 +180,7 @@ class Malformed(CheckCase):
                     grant = {**GRANT, "id": f"g{at}", seeded.choice(names): seeded.choice(values)}
                     answer = {"t": "granted", "id": request.get("id"), "seq": at + 1, "epoch": 1, "grant": grant}
                     with suppress(ValueError):
-                        self.session.receive(parse_message(json.dumps(answer).encode()))
+                        self.session.receive(parse_message(json.dumps({**answer, "licenseHash": "key"}).encode()))
             self.poll()
             held = [one for call in calls for one in call.holdings if one.state == "holding"]
             self.assertLessEqual(len(held), 2)

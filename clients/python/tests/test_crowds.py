@@ -26,7 +26,7 @@ class LongestDelays(unittest.TestCase):
         player.do_listen(1, "accept")
         player.do_answer(1, "hello", file["values"]["leader1"])
         granted = {"t": "granted", "id": "$it.id", "seq": 1, "epoch": 1, "grant": {**GRANT, "checkoutSeq": 1}}
-        player.do_answer(1, "checkout", granted)
+        player.do_answer(1, "checkout", {**granted, "licenseHash": file["values"]["licenseHash"]})
         player.call_checkout("a", feature="compare")
         self.beat(**announced)
         return player
@@ -47,7 +47,6 @@ class LongestDelays(unittest.TestCase):
 
     def test_the_delay_is_limited_by_the_spread_and_by_the_extended_lease(self) -> None:
         cases: list[tuple[Message, int]] = [
-            ({"returnOverMs": 4000}, 2000),
             ({"returnOverMs": 4000, "spreadOverMs": 12_000}, 12_000),
             ({"spreadOverMs": 12_000}, 12_000),
             (SLOW, 15_000),

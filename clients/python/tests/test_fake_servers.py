@@ -14,7 +14,7 @@ from lic_client import Client, Denied, LicenseError, NotTrusted, Seat, SeatLost,
 from lic_client._encoding import Message
 from lic_client._lease import Instant
 
-from .fake_server import BOUND_S, OTHER, SERVER, VENDOR, FakeServer, hash_of, license_file
+from .fake_server import BOUND_S, OTHER, SERVER, VENDOR, FakeServer, license_file
 
 RENDER = {"name": "render", "count": 10, "metered": "once"}
 
@@ -88,11 +88,11 @@ class Lies(FakeServerCase):
 
 
 class Reloads(FakeServerCase):
-    def test_a_grant_with_other_terms_makes_the_client_fetch(self) -> None:
+    def test_a_grant_under_a_new_license_makes_the_client_fetch(self) -> None:
         server = self.serve(license_file(vendorData="old"))
         client = self.client(server)
         client.seat("compare").checkin()
-        server.files, server.in_grant = (license_file(vendorData="new"),), {"vendorData": "new"}
+        server.files = (license_file(vendorData="new"),)
         self.assertEqual(client.seat("compare").vendor_data, "new")
 
     def test_a_grant_may_be_older_than_a_smaller_license(self) -> None:
@@ -100,7 +100,6 @@ class Reloads(FakeServerCase):
         client = self.client(server)
         client.seat("compare")
         server.files = (license_file(id="L2"),)
-        server.in_answer["granted"] = {"licenseHash": hash_of(*server.files)}
         self.assertEqual(client.seat("compare", count=4).license_id, "L1")
 
     def test_a_request_is_repeated_if_its_license_was_replaced_before_the_fetch(self) -> None:
@@ -123,10 +122,10 @@ class Reloads(FakeServerCase):
         client.seat("compare")
 
         def refuse_once(_hello: Message) -> Message:
-            server.handlers, server.files = {}, (license_file(count=2),)
+            server.handlers = {}
             return {"t": "error", "code": "TOO_MANY_CONNECTIONS", "message": "", "retryable": True}
 
-        server.handlers["hello"] = refuse_once
+        server.files, server.handlers["hello"] = (license_file(count=2),), refuse_once
         self.assertTrue(client.seat("compare").holds)
 
     def test_a_held_seat_continues_at_a_new_server_under_a_smaller_license(self) -> None:

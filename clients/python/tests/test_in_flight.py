@@ -101,7 +101,7 @@ class InFlight(ScriptedCase):
     def test_a_notice_is_kept_for_the_answer_that_it_has_overtaken(self) -> None:
         _, call = self.checkout(), self.checkout(wait=100)
         self.last, waiting = self.session.outgoing()
-        self.session.receive({"t": "granted", "seq": 3, "epoch": 1, "grant": {**GRANT, "id": "g3"}})
+        self.notify("granted", seq=3, grant={**GRANT, "id": "g3"})
         self.answer("denied", denial=NO_SEATS)
         self.last = waiting
         self.answer("queued", place={"position": 1})

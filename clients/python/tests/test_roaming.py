@@ -36,7 +36,7 @@ class OnVirtualTime(unittest.TestCase):
         player.do_answer(1, "hello", file["values"]["leader1"])
         player.call_checkout("a", feature="compare")
         player.do_expect({"t": "checkout"}, 100, "first")
-        self.reply("first", t="granted", grant={**GRANT, "checkoutSeq": 1})
+        self.reply("first", t="granted", grant={**GRANT, "checkoutSeq": 1}, licenseHash=self.values["licenseHash"])
         player.do_expect({"t": "result", "code": "OK"}, 0)
         player.do_wait(0, [])
 

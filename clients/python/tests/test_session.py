@@ -66,7 +66,7 @@ class Sessions(ScriptedCase):
     def test_a_seat_from_the_queue_is_handed_out_with_a_running_lease(self) -> None:
         call = self.queue()
         self.advance(12)
-        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": {**GRANT, "leaseMs": 10_000}})
+        self.notify("granted", seq=1, grant={**GRANT, "leaseMs": 10_000})
         self.assertEqual(self.updates(call), [])
         self.beat()
         self.assertEqual(self.held(call).state, "holding")
@@ -74,14 +74,14 @@ class Sessions(ScriptedCase):
     def test_a_seat_may_overtake_the_answer_that_queued_its_checkout(self) -> None:
         call = self.checkout(wait=100)
         self.sent("checkout")
-        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT})
+        self.notify("granted", seq=1, grant=GRANT)
         self.answer("queued", place={"position": 1})
         self.assertEqual(self.held(call).state, "holding")
 
     def test_a_seat_that_crosses_its_cancel_is_given_back_once(self) -> None:
         self.calls.abandon(self.queue())
         self.sent("cancel")
-        self.session.receive({"t": "granted", "seq": 1, "epoch": 1, "grant": GRANT})
+        self.notify("granted", seq=1, grant=GRANT)
         self.answer("granted", grant=GRANT)
         self.assertEqual(self.sent("checkin")["grant"], "g1")
         self.answer("done")

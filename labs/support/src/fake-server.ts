@@ -124,7 +124,8 @@ export class FakeServer {
   }
 
   async #answer(message: ClientMessage, connection: FakeConnection): Promise<readonly object[]> {
-    const { lie, adds } = this.options;
+    const { lie } = this.options;
+    const adds = this.#addedFields;
     const head = headOf(message);
     switch (message.t) {
       case 'hello':
@@ -137,7 +138,9 @@ export class FakeServer {
       }
       case 'heartbeat': {
         const { number, epoch } = message;
-        return [{ t: 'heartbeatAnswer', number, epoch, leaseMs: lie?.leaseMs ?? 60_000, ending: [], ...adds }];
+        return [
+          { t: 'heartbeatAnswer', number, epoch, leaseMs: lie?.leaseMs ?? 60_000, ending: [], ...this.options.adds },
+        ];
       }
       case 'checkin':
         this.#remove(message.session, ({ id }) => id === message.grant);
@@ -165,6 +168,11 @@ export class FakeServer {
     }
   }
 
+  /** The fields that every answer with a grant has. */
+  get #addedFields(): object {
+    return { licenseHash: this.licenseHash, ...this.options.adds };
+  }
+
   #grantsOf(session: string): WireGrant[] {
     const grants = this.options.grants ?? this.#sessions.get(session) ?? [];
     this.#sessions.set(session, grants);
@@ -177,7 +185,7 @@ export class FakeServer {
   }
 
   #checkout(message: CheckoutMessage, connection: FakeConnection): readonly object[] {
-    const { lie, adds, via } = this.options;
+    const { lie, via } = this.options;
     const { session, seq, feature, count, more = [] } = message;
     const { id, epoch } = headOf(message);
     const grants = [message, ...more].map(({ feature, count }, at): WireGrant => {
@@ -187,7 +195,7 @@ export class FakeServer {
     // A repeated request gets the same grants.
     this.#remove(session, (held) => grants.some(({ checkoutSeq }) => checkoutSeq === held.checkoutSeq));
     this.#grantsOf(session).push(...grants);
-    const granted = { t: 'granted', seq, epoch, grant: grants[0], ...adds };
+    const granted = { t: 'granted', seq, epoch, grant: grants[0], ...this.#addedFields };
     if (via === undefined) return [{ ...granted, id, ...(more.length > 0 && { more: grants.slice(1) }) }];
     const place = { id: 'q1', feature, count, checkoutSeq: seq, position: 1, untilMs: Date.now() + 60_000 };
     const queued = { t: 'queued', id, seq, epoch, place };
@@ -214,6 +222,7 @@ export class FakeServer {
       server: { key: this.key, name: 'primary', rank: 1 },
       instance: 'fake',
       bootId: 'fake',
+      bookings: true,
       licenseHash: this.licenseHash,
       state: 'in-control',
       term: 1,

@@ -6,7 +6,6 @@
 
 #include "base/text.h"
 #include "json/json.h"
-#include "license/crypto.h"
 
 /** The request for one feature. Texts that were not given are empty. */
 struct wanted {
@@ -28,10 +27,6 @@ struct offer {
   /** The suite or token pool that it takes from; empty if none. */
   char takes_feature[NAME_SIZE];
   char takes_version[NAME_SIZE];
-  double takes_count;
-  /** Empty if there is no `vendorData`. */
-  char vendor_data_hash[HASH_SIZE];
-  int64_t expires_at_ms;
   /** Of a consumption; 0 if never. */
   int64_t resets_at_ms;
   /** Of a borrow. */
@@ -41,9 +36,6 @@ struct offer {
 
 /** Reads an object whose `count` is a FIELD_COUNT. */
 void offer_read(struct offer *offer, const struct json *object);
-
-/** Whether the offer states this `vendorData`, which may be NULL. */
-bool offer_has_vendor_data(const struct offer *offer, const char *vendor_data);
 
 /** A renewal concerns a held grant, and may exceed the licensed count. */
 enum claim_kind { CLAIM_GRANT, CLAIM_CONSUMPTION, CLAIM_BORROW, CLAIM_RENEWAL };

@@ -246,9 +246,8 @@ static void resume_holding(const struct calls *calls, struct holding *holding, c
     return;
   }
   // A grant that still awaits its first check keeps the license that its answer has named.
-  const char *named = holding->origin.license_hash;
-  if (named[0] == '\0') named = json_text(answer, "licenseHash");
-  holding->origin = origin_of(calls->holdings->issuer, holding->cover.license == NULL ? named : NULL);
+  holding->origin =
+      origin_of(calls->holdings->issuer, holding->cover.license == NULL ? holding->origin.license_hash : NULL);
   holding->lease_ms = lesser(holding->lease_ms, json_whole(grant, "leaseMs"));
   note_ending(holding, grant);
 }

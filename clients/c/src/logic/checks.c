@@ -7,22 +7,6 @@ static struct verdict check_against(const struct license *license, const struct 
   return verdict;
 }
 
-static bool states_same_takes(const struct offer *offer, const struct covered *terms) {
-  if (!terms->takes) return offer->takes_feature[0] == '\0';
-  return text_equal(offer->takes_feature, terms->use.feature) &&
-         version_is_same(offer->takes_version, terms->use.version) && offer->takes_count == terms->use.amount;
-}
-
-/** Whether the license covers the claim with the values that the server states. If not, it may be outdated. */
-static bool agrees(const struct verdict *verdict, const struct claim *claim) {
-  const struct offer *offer = claim->offer;
-  const struct covered *terms = &verdict->cover.terms;
-  if (verdict->kind != VERDICT_COVERED) return false;
-  return claim->kind == CLAIM_CONSUMPTION ||
-         (offer->expires_at_ms == terms->expires_at_ms && offer_has_vendor_data(offer, terms->vendor_data) &&
-          states_same_takes(offer, terms));
-}
-
 /** The grant may be older than a reload. */
 static struct verdict try_other_licenses(const struct issuer *issuer, const struct claim *claim,
                                          const struct verdict *refused) {
@@ -42,7 +26,6 @@ struct verdict check_new(struct issuer *issuer, struct origin *origin, const str
   const struct license *license = origin_license(origin, issuer);
   if (license == NULL) return origin_fetch(origin, issuer) ? (struct verdict){.kind = VERDICT_UNVERIFIED} : pending;
   verdict = check_against(license, claim);
-  if (origin->license_hash[0] == '\0' && !agrees(&verdict, claim) && !origin_fetch(origin, issuer)) return pending;
   return verdict.kind == VERDICT_COVERED ? verdict : try_other_licenses(issuer, claim, &verdict);
 }
 

@@ -39,7 +39,7 @@ void issuer_step(struct issuer *issuer);
 /** Where an answer came from. */
 struct origin {
   unsigned issuer_serial;
-  /** The license that the answer names; empty if none, as before 0.2.0. */
+  /** The license that the answer names. Empty for a held grant, which is checked against the newest welcome's. */
   char license_hash[HASH_SIZE + 1];
   /** The fetch that was asked for on its behalf; 0 if none. */
   unsigned fetch;

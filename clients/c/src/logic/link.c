@@ -221,11 +221,10 @@ static void trust_server(struct link *link, const struct json *welcome, const st
   const struct json *settings = json_member(welcome, "settings");
   link->view = (struct server_view){
       .license = license,
-      .knows_bookings = json_is_true(welcome, "bookings"),
       .repeat_after_ms = json_whole(settings, "repeatAfterMs"),
       .lease_ms = json_whole(settings, "leaseMs"),
       .return_over_ms = json_whole(settings, "returnOverMs"),
-      .spread_over_ms = message_spread_ms(settings),
+      .spread_over_ms = json_whole(settings, "spreadOverMs"),
   };
   text_copy(link->view.key, sizeof link->view.key, json_text(json_member(welcome, "server"), "key"));
   link_update_view(link, welcome);
@@ -245,9 +244,12 @@ bool link_check_welcome(struct link *link, const struct json *welcome, struct tr
   } else {
     lic_error error;
     const struct license *license = trust_check_welcome(trust, welcome, &link->greeting, &error);
-    if (license != NULL) trust_server(link, welcome, license);
     if (license == NULL) {
       link_fail(link, failure_is(&error, "CRYPTO_UNSUPPORTED") ? error.code : "SERVER_NOT_TRUSTED", error.message);
+    } else if (!json_is_true(welcome, "bookings")) {
+      link_fail(link, "PROTOCOL_UNSUPPORTED", "it is too old for this product, so ask its administrator to upgrade it");
+    } else {
+      trust_server(link, welcome, license);
     }
     link->failure.is_foreign = license == NULL && trust_is_foreign(trust, json_text(welcome, "license"));
   }

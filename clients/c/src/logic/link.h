@@ -48,7 +48,6 @@ enum link_role {
 struct server_view {
   char key[IDENTITY_KEY_SIZE];
   const struct license *license;
-  bool knows_bookings;
   int64_t repeat_after_ms;
   int64_t lease_ms;
   int64_t return_over_ms;

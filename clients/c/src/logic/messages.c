@@ -67,7 +67,7 @@ static const struct field control[] = {
 static const struct field granted[] = {
     {"seq", FIELD_WHOLE, FIELD_REQUIRED, NULL},        {"epoch", FIELD_ORDINAL, FIELD_REQUIRED, NULL},
     {"grant", FIELD_OBJECT, FIELD_REQUIRED, grant},    {"more", FIELD_OBJECTS, FIELD_OPTIONAL, grant},
-    {"licenseHash", FIELD_NAME, FIELD_OPTIONAL, NULL}, {0},
+    {"licenseHash", FIELD_NAME, FIELD_REQUIRED, NULL}, {0},
 };
 
 static const struct field queued[] = {
@@ -87,20 +87,21 @@ static const struct field denied[] = {
 static const struct field consumed[] = {
     {"epoch", FIELD_ORDINAL, FIELD_REQUIRED, NULL},
     {"consumption", FIELD_OBJECT, FIELD_REQUIRED, consumption},
-    {"licenseHash", FIELD_NAME, FIELD_OPTIONAL, NULL},
+    {"licenseHash", FIELD_NAME, FIELD_REQUIRED, NULL},
     {0},
 };
 
 static const struct field borrowed[] = {
     {"epoch", FIELD_ORDINAL, FIELD_REQUIRED, NULL},
     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"licenseHash", FIELD_NAME, FIELD_REQUIRED, NULL},
     {0},
 };
 
 static const struct field resumed[] = {
     {"epoch", FIELD_ORDINAL, FIELD_REQUIRED, NULL},    {"grants", FIELD_OBJECTS, FIELD_REQUIRED, grant},
     {"queue", FIELD_OBJECTS, FIELD_REQUIRED, place},   {"ended", FIELD_OBJECTS, FIELD_REQUIRED, end},
-    {"licenseHash", FIELD_NAME, FIELD_OPTIONAL, NULL}, {0},
+    {"licenseHash", FIELD_NAME, FIELD_REQUIRED, NULL}, {0},
 };
 
 static const struct field heartbeat_answer[] = {
@@ -162,7 +163,3 @@ bool message_parse(struct json *message, const char *text, size_t length) {
 }
 
 bool message_is(const struct json *message, const char *type) { return json_is(message, "t", type); }
-
-int64_t message_spread_ms(const struct json *fields) {
-  return json_whole_or(fields, "spreadOverMs", json_whole(fields, "returnOverMs") / 2);
-}

@@ -12,8 +12,4 @@ bool message_parse(struct json *message, const char *text, size_t length);
 
 bool message_is(const struct json *message, const char *type);
 
-/** The spread of reconnects that a welcome's settings or a heartbeat's answer ask for, also those of an older server.
- */
-int64_t message_spread_ms(const struct json *fields);
-
 #endif

@@ -41,8 +41,7 @@ static void put_wanted(struct buffer *out, const struct wanted *wanted, enum cal
 
 static void put_checkout(struct buffer *out, const struct session *session, const struct call *call) {
   if (call->request.wait_ms > 0) json_put_whole(out, "waitMs", call->request.wait_ms);
-  // An older server refuses the field.
-  if (session->link->view.knows_bookings) json_put_optional_text(out, "booking", session->identity.booking);
+  json_put_optional_text(out, "booking", session->identity.booking);
   if (call->item_count == 1) return;
   json_open(out, "more", '[');
   for (size_t i = 1; i < call->item_count; i++) {

@@ -95,7 +95,7 @@ static void receive_heartbeat_answer(struct session *session, const struct json 
   }
   session->queue_lease_ms = json_whole(answer, "leaseMs");
   session->return_over_ms = json_whole(answer, "returnOverMs");
-  session->spread_over_ms = message_spread_ms(answer);
+  session->spread_over_ms = json_whole(answer, "spreadOverMs");
   answers_ending(session->calls, json_list(answer, "ending"));
   note_answer(session, answer, sent.at);
   confirm(session, answer, sent.at);

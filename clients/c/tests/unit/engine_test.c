@@ -22,7 +22,7 @@ static bool holds(const struct scene *scene, const struct holding *holding) {
 
 static struct holding *take_seat(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
-  scene_say(scene, "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'granted','licenseHash':'hash','id':1,'seq':1,'epoch':1,'grant':" GRANT "}");
   CHECK(call->has_result && call->error.status == LIC_OK);
   return call->items[0].holding;
 }
@@ -61,7 +61,7 @@ static void a_denial_has_its_facts(struct scene *scene) {
 
 static void a_grant_may_overtake_its_place_in_the_queue(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 5000);
-  scene_say(scene, "{'t':'granted','seq':1,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'granted','licenseHash':'hash','seq':1,'epoch':1,'grant':" GRANT "}");
   CHECK(!call->has_result);
   scene_say(scene, QUEUED);
   CHECK(call->has_result && holds(scene, call->items[0].holding));
@@ -74,14 +74,15 @@ static void a_grant_that_crosses_the_cancellation_is_given_back(struct scene *sc
   calls_abandon(&scene->engine.calls, call);
   scene_step(scene);
   CHECK(has_sent(scene, "\"cancel\""));
-  scene_say(scene, "{'t':'granted','id':2,'seq':2,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'granted','licenseHash':'hash','id':2,'seq':2,'epoch':1,'grant':" GRANT "}");
   CHECK(has_sent(scene, "\"checkin\"") && has_sent(scene, "\"g1\""));
 }
 
 static void a_grant_that_arrives_as_ending_is_acknowledged_and_asked_for_again(struct scene *scene) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
   scene_say(scene,
-            "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','version':'1','count':1,"
+            "{'t':'granted','licenseHash':'hash','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','"
+            "version':'1','count':1,"
             "'leaseMs':60000,'state':'ending','checkoutSeq':1}}");
   CHECK(has_sent(scene, "\"acknowledge\""));
   CHECK(!call->has_result && has_sent(scene, "\"checkout\""));
@@ -113,7 +114,8 @@ static void units_are_refunded_if_the_answer_comes_too_late(struct scene *scene)
   struct call *call = scene_call(scene, CALL_CONSUME, "render", 0);
   calls_abandon(&scene->engine.calls, call);
   scene_say(scene,
-            "{'t':'consumed','id':2,'epoch':1,'consumption':{'feature':'render','version':'1','count':1,'left':9}}");
+            "{'t':'consumed','licenseHash':'hash','id':2,'epoch':1,'consumption':{'feature':'render','version':'1','"
+            "count':1,'left':9}}");
   CHECK(has_sent(scene, "\"return\"") && has_sent(scene, call->id));
 }
 
@@ -159,7 +161,7 @@ static void the_number_of_an_unreadable_request_goes_to_the_next(struct scene *s
 static void a_notice_outlasts_the_answers_to_other_requests(struct scene *scene) {
   calls_release(&scene->engine.calls, take_seat(scene));
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 5000);
-  scene_say(scene, "{'t':'granted','seq':3,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'granted','licenseHash':'hash','seq':3,'epoch':1,'grant':" GRANT "}");
   scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
   scene_say(scene, "{'t':'queued','id':3,'seq':3,'epoch':1,'place':{'checkoutSeq':3,'position':1}}");
   CHECK(call->has_result && scene->engine.session.early_notices.length == 0);

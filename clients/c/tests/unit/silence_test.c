@@ -11,7 +11,7 @@
 static struct holding *take_seat(struct scene *scene, int64_t answer_ms) {
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
   scene_pass(scene, answer_ms);
-  scene_say(scene, "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':" GRANT "}");
+  scene_say(scene, "{'t':'granted','licenseHash':'hash','id':1,'seq':1,'epoch':1,'grant':" GRANT "}");
   CHECK(call->has_result && call->error.status == LIC_OK);
   scene->ignores_dials = true;
   return call->items[0].holding;

@@ -13,7 +13,8 @@ static void hold(struct scene *scene, int lease_ms, const char *fields) {
   char message[SENTENCE_SIZE];
   scene_call(scene, CALL_CHECKOUT, "solve", 0);
   text_format(message, sizeof message,
-              "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','version':'1','count':1,"
+              "{'t':'granted','licenseHash':'hash','id':1,'seq':1,'epoch':1,'grant':{'id':'g1','feature':'solve','"
+              "version':'1','count':1,"
               "'leaseMs':%d,'state':'active','checkoutSeq':1}}",
               lease_ms);
   scene_say(scene, message);
@@ -41,7 +42,7 @@ static void check_spread(int lease_ms, const char *fields, int64_t spread_ms) {
 }
 
 static void the_spread_is_the_announced_one_within_a_quarter_of_the_extended_lease(void) {
-  check_spread(60000, "'returnOverMs':4000", 2000);
+  check_spread(60000, "'returnOverMs':4000", 0);
   check_spread(60000, "'returnOverMs':4000,'spreadOverMs':12000", 12000);
   check_spread(60000, "'returnOverMs':4000,'spreadOverMs':0", 0);
   check_spread(60000, "'spreadOverMs':12000", 12000);

@@ -26,17 +26,12 @@ export const bookingScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a booking key is sent only in checkouts, to servers that know bookings, and if it is well-formed',
+    name: 'a booking key is sent only in checkouts, and only if it is well-formed',
     isSlow: true,
     async play(player) {
       const driver = player.startDriver({ LIC_BOOKING: key });
       const malformed = player.startDriver({ LIC_BOOKING: `${key}=` });
-      const [older, server] = [
-        await player.fake({ features }),
-        await player.fake({ features, welcome: { bookings: true } }),
-      ];
-      await player.checkout(older, 'merge', { driver });
-      expectEqual('"booking" for an older server', (await older.untilHeard('checkout')).booking, undefined);
+      const server = await player.fake({ features });
       await player.checkout(server, 'merge', { driver: malformed });
       expectEqual('"booking" for a malformed key', (await server.untilHeard('checkout')).booking, undefined);
       const job = await player.open(server, { driver });

@@ -151,9 +151,9 @@ export const failoverScenarios: readonly Scenario[] = [
     name: 'a crowd returns politely: spread over time, and patient',
     isSlow: true,
     async play(player) {
-      const returnOverMs = 2 * spreadMs;
-      const settings = { repeatAfterMs: 5_000, leaseMs: 60_000, returnOverMs };
-      const server = await player.fake({ features, welcome: { settings }, adds: { returnOverMs } });
+      const times = { returnOverMs: 2 * spreadMs, spreadOverMs: spreadMs };
+      const settings = { repeatAfterMs: 5_000, leaseMs: 60_000, ...times };
+      const server = await player.fake({ features, welcome: { settings }, adds: times });
       const connections = await expectSpreadReturn(player, server);
       expectThat(connections < 2 * crowdSize, `${crowdSize} clients made ${connections} connections.`);
       expectEqual('"patient" in the hello', (await server.untilHeard('hello')).patient, true);
@@ -163,7 +163,7 @@ export const failoverScenarios: readonly Scenario[] = [
     name: 'crash: a crowd that has lost its server spreads over "spreadOverMs", and counts the extension of its lease',
     isSlow: true,
     async play(player) {
-      // Half of this `returnOverMs`, or a quarter of the lease without its extension, would be too short a spread.
+      // This `returnOverMs`, or a quarter of the lease without its extension, would be too short a spread.
       const times = { returnOverMs: 1_000, spreadOverMs: spreadMs };
       const leaseMs = 2_000;
       const settings = { repeatAfterMs: 5_000, leaseMs, ...times };

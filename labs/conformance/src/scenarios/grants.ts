@@ -159,6 +159,15 @@ export const grantScenarios: readonly FakeScenario[] = [
     },
   },
   {
+    name: 'nothing is granted by an answer that names no license',
+    isSlow: true,
+    async play(player) {
+      const server = await player.fake({ features, adds: { licenseHash: undefined } });
+      const checkout = player.checkout(server, 'compare', { controlWaitMs: 1_500 });
+      await expectError(checkout, ['NO_SERVER', 'NO_QUORUM', 'TIMEOUT']);
+    },
+  },
+  {
     name: "another triad's server keeps a seat alive only as far as its own license covers it",
     async play(player) {
       const grants: WireGrant[] = [];

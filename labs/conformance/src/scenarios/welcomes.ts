@@ -48,6 +48,16 @@ export const welcomeScenarios: readonly Scenario[] = [
       }),
   },
   {
+    name: 'a server whose welcome lacks "bookings" is refused as too old',
+    async play(player) {
+      const server = await player.fake({ features, welcome: { bookings: undefined } });
+      const { message } = await expectError(player.checkout(server, 'compare'), 'PROTOCOL_UNSUPPORTED');
+      expectThat(/too old .* upgrade it/.test(message), `The advice is wrong: ${message}`);
+      const requests = server.heard.filter(({ t }) => t !== 'hello');
+      expectEqual('the requests to a server that is too old', requests, []);
+    },
+  },
+  {
     name: 'an edited license is refused',
     async play(player) {
       const raised = await player.fake({ features });

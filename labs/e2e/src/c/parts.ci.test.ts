@@ -39,18 +39,27 @@ const hostedRecord = {
   access: { id: 'i', secret: 's' },
 };
 
+/** The hash of the license in clients/c/tests/scene.c. */
+const licenseHash = 'hash';
+
 /** Letters are actions of the product or the network: see clients/c/tests/fuzz/fuzz.c. */
 const sessions = [
   [
-    ...['m', { t: 'granted', id: 1, seq: 1, epoch: 1, grant: grant('mesh', 1) }],
+    ...['m', { t: 'granted', id: 1, seq: 1, epoch: 1, grant: grant('mesh', 1), licenseHash }],
     ...['s', { t: 'queued', id: 2, seq: 2, epoch: 1, place: { checkoutSeq: 2, position: 1 } }, 'x', 'p'],
-    { t: 'resumed', id: 3, epoch: 2, grants: [grant('mesh', 1), grant('solve', 2)], queue: [], ended: [] },
+    { t: 'resumed', id: 3, epoch: 2, grants: [grant('mesh', 1), grant('solve', 2)], queue: [], ended: [], licenseHash },
     ...['pppppppp', { t: 'heartbeatAnswer', number: 1, leaseMs: 60_000, ending: [{ grant: 'g1', reason: 'idle' }] }],
     ...[{ t: 'done', id: 4, epoch: 2 }, 'i', { t: 'ended', grants: [{ grant: 'g2', reason: 'expired' }] }],
   ],
   [
     ...['r', { t: 'error', id: 1, code: 'BUSY', message: '', retryable: true }, 'p'],
-    { t: 'consumed', id: 2, epoch: 1, consumption: { feature: 'render', version: '1', count: 1, left: 9 } },
+    {
+      t: 'consumed',
+      id: 2,
+      epoch: 1,
+      consumption: { feature: 'render', version: '1', count: 1, left: 9 },
+      licenseHash,
+    },
     ...['m', { t: 'denied', id: 3, seq: 2, epoch: 1, denial: { code: 'NO_SEATS', message: '', holders: [] } }],
     ...['s', 'a', { t: 'error', id: 4, code: 'ENDED', message: '', retryable: false }, 'p'],
     { t: 'control', state: 'standby', term: 2, relays: true, control: { addresses: ['tls://[::1]:1'] } },

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { type ServedTriad, serveTriad } from '../testing/served-triad.ts';
 import { connectTo, type ServerConnection } from './direct.ts';
 
@@ -24,6 +24,19 @@ test('asks one specific server', async () => {
   expect(await served.run(connection.admin({ verb: 'undrain' }, 'token'))).toMatchObject({ message: 'did undrain' });
   connection.close();
   await expect(served.run(connection.status())).rejects.toMatchObject({ code: 'UNKNOWN' });
+});
+
+test('refuses a server that is too old', async () => {
+  const served = await serving();
+  const welcome = served.triad.welcome.bind(served.triad);
+  vi.spyOn(served.triad, 'welcome').mockImplementation((rank, hello) => {
+    const { bookings: _, ...withoutBookings } = welcome(rank, hello);
+    return withoutBookings;
+  });
+  await expect(served.run(connect(served, 1))).rejects.toMatchObject({
+    code: 'PROTOCOL_UNSUPPORTED',
+    details: { reason: 'SERVER_TOO_OLD' },
+  });
 });
 
 test('reports the error if no server is there', async () => {

@@ -111,7 +111,6 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     connection.send(
       encodeClientMessage({
         t: 'hello',
-        // Servers of every version support this protocol version.
         protocol: { min: protocolVersions.max, max: protocolVersions.max },
         nonce,
         agent,
@@ -129,6 +128,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     const welcome = readWelcome(text, address);
     const licenses = await trust.check(welcome, JSON.parse(text) as object, nonce);
     checkCertificate({ welcome, remote: connection.remote, dialled: address });
+    if (welcome.bookings !== true) throw tooOld(address);
     limit.signal.throwIfAborted();
     handshake.stage = 'verified';
     const send = sendSigned(connection, welcome);
@@ -152,6 +152,13 @@ const unanswered = (address: string, waitedMs: number): string =>
 
 const stalled = (address: string, waitedMs: number): string =>
   `${address} ${stalledState} within ${waitedMs / 1000} s. ${stallAdvice}`;
+
+const tooOld = (address: string): ClientError =>
+  new ClientError(
+    'PROTOCOL_UNSUPPORTED',
+    `The server at ${address} is too old for this program. Ask its administrator to upgrade it.`,
+    { reason: 'SERVER_TOO_OLD' },
+  );
 
 /** The proof of a hello. The server is not verified yet, so the proof is valid only with the certificate shown. */
 function proved(access: Access, nonce: string, { remote }: Connection, address: string): { id: string; proof: string } {

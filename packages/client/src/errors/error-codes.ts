@@ -27,7 +27,7 @@ export const clientErrorCodes = {
   NOT_COVERED: { retryable: false },
   /** The product lists the license of a borrow, trial or single seat as revoked, or the key that signed the borrow. */
   LICENSE_REVOKED: { retryable: false },
-  /** A server has no protocol version in common with this client. */
+  /** A server is too old for this client, or has no protocol version in common with it. */
   PROTOCOL_UNSUPPORTED: { retryable: false },
   /** This platform can't verify signatures: an old browser, or a page loaded over plain http. */
   CRYPTO_UNSUPPORTED: { retryable: false },

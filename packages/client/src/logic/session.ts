@@ -17,7 +17,6 @@ export interface BoundLink {
   readonly term: number;
   /** Whether the server is a stand-by that relays. */
   readonly isRelay: boolean;
-  readonly knowsBookings: boolean;
 }
 
 /** A pending binding: the first request of a new session, or a resume. */
@@ -254,7 +253,7 @@ export class Session {
   flush(nowMs: number): void {
     const target = this.#binding === null ? this.#bound : this.#binding.isOpening ? this.#binding : null;
     if (target === null || !this.requests.hasUnsent) return;
-    const booking = target.knowsBookings ? this.#parts.booking : undefined;
+    const { booking } = this.#parts;
     const envelope = { session: this.id, epoch: this.#epoch, booking, opening: () => this.#opening() };
     this.requests.flush(nowMs, envelope, this.#parts.nextId, (message) => this.#send(target.link, message));
   }
@@ -277,5 +276,4 @@ const boundLinkOf = (link: ServerLink): BoundLink => ({
   link: link.id,
   term: link.term,
   isRelay: link.state !== 'in-control',
-  knowsBookings: link.knowsBookings,
 });

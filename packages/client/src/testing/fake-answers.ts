@@ -96,7 +96,7 @@ export function commandOf(message: LogMessage, nowMs: number): Unstamped {
   return { ...rest, kind: t } as unknown as Unstamped;
 }
 
-export function answerOf(id: number, seq: number, reply: LedgerReply): ServerMessage {
+export function answerOf(id: number, seq: number, reply: LedgerReply, licenseHash: string): ServerMessage {
   switch (reply.kind) {
     case 'granted':
       return {
@@ -105,6 +105,7 @@ export function answerOf(id: number, seq: number, reply: LedgerReply): ServerMes
         seq,
         epoch: reply.epoch,
         grant: wireGrant(reply.grant),
+        licenseHash,
         ...(reply.more === undefined ? {} : { more: reply.more.map(wireGrant) }),
       };
     case 'queued':
@@ -114,10 +115,10 @@ export function answerOf(id: number, seq: number, reply: LedgerReply): ServerMes
     case 'borrowed': {
       const { id: grant, feature, version, count, sinceMs, untilMs = sinceMs } = reply.borrow;
       const borrow = { id: grant, feature, version, count, sinceMs, untilMs };
-      return { t: 'borrowed', id, seq, epoch: reply.epoch, borrow, token: `token of ${grant}` };
+      return { t: 'borrowed', id, seq, epoch: reply.epoch, borrow, token: `token of ${grant}`, licenseHash };
     }
     case 'consumed':
-      return { t: 'consumed', id, seq, epoch: reply.epoch, consumption: reply.consumption };
+      return { t: 'consumed', id, seq, epoch: reply.epoch, consumption: reply.consumption, licenseHash };
     case 'done':
       return { t: 'done', id, seq, epoch: reply.epoch };
     case 'resumed':
@@ -128,6 +129,7 @@ export function answerOf(id: number, seq: number, reply: LedgerReply): ServerMes
         grants: reply.grants.map(wireGrant),
         queue: [...reply.queue],
         ended: [...reply.ended],
+        licenseHash,
       };
     case 'refused': {
       const { code, message, reason } = reply;

@@ -192,6 +192,7 @@ export class FakeTriad {
       server: { key, name, rank },
       instance: 'fake',
       bootId: `boot-${rank}`,
+      bookings: true,
       licenseHash,
       ...(hello.licenseHash === licenseHash ? {} : { license }),
       state,
@@ -357,7 +358,7 @@ export class FakeTriad {
       const answer =
         reply === undefined
           ? errorAnswer(id, 'UNKNOWN', this.#hint())
-          : answerOf(id, 'seq' in message ? message.seq : 0, reply);
+          : answerOf(id, 'seq' in message ? message.seq : 0, reply, this.#options.licenseHash);
       const binds = bindsBy(message, reply);
       if (binds !== undefined && server.connections.has(connection))
         this.#bindings.set(session, { connection, epoch: binds });
@@ -422,6 +423,7 @@ export class FakeTriad {
           seq: event.grant.checkoutSeq,
           epoch: binding.epoch,
           grant: wireGrant(event.grant),
+          licenseHash: this.#options.licenseHash,
         });
         return;
       }

@@ -47,7 +47,6 @@ async function moveToHotel(player: Player): Promise<void> {
 
 /** Changes networks before a checkout, and again before the quit. */
 async function roamWithLateRepeats(player: Player): Promise<void> {
-  // Hosted servers of 0.7.0 announce this time.
   const server = await player.fake({ features, welcome: { settings: { repeatAfterMs: 2_500, leaseMs: 60_000 } } });
   const gate = await player.gate(server.address);
   const product = await player.open({ addresses: [gate.address], vendorKeys: server.vendorKeys }, usualWait);

@@ -4,7 +4,7 @@ import type { WireDenial } from '@lic/protocol';
 import type { WireConsumption, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
-import type { CallId, Wanted, WantedFeature } from '../inputs.ts';
+import type { CallId, Wanted } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { Session } from '../session.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from '../timing.ts';
@@ -40,7 +40,7 @@ interface Checkout extends CheckoutCall {
 /** A client's pending checkouts. They outlive a session, and move to the next one. */
 export class Checkouts {
   /** The units that the client has consumed. */
-  readonly units = new SeatTally();
+  readonly #units = new SeatTally();
   readonly #emit: Emit;
   readonly #blocked: BlockedTime;
   readonly #byCall = new SmallMap<CallId, Checkout>();
@@ -108,7 +108,7 @@ export class Checkouts {
    */
   abandon(call: CallId, session: Session): void {
     this.#postponed.delete(call);
-    if (this.#lastConsumed?.call === call) this.units.remove(this.#lastConsumed.use);
+    if (this.#lastConsumed?.call === call) this.#units.remove(this.#lastConsumed.use);
     const checkout = this.#byCall.get(call);
     if (checkout === undefined || checkout.isAbandoned) return;
     checkout.isAbandoned = true;
@@ -117,14 +117,6 @@ export class Checkouts {
       session.requests.drop(checkout.request);
       this.#remove(checkout);
     } else if (checkout.isQueued) this.#cancel(checkout, session);
-  }
-
-  /** The feature that was requested under this sequence number; undefined if no call waits for it. */
-  wantedOf(seq: number, request: Request | undefined): WantedFeature | undefined {
-    const checkout = this.#find(seq, request);
-    if (checkout === undefined || checkout.isAbandoned) return undefined;
-    const at = seq - checkout.request.seq;
-    return at === 0 ? checkout.wanted : checkout.wanted.more?.[at - 1];
   }
 
   /** The request of a queued booking of several features that includes this sequence number. */
@@ -183,13 +175,13 @@ export class Checkouts {
     const checkout = this.#take(request.seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
     const { call, wanted } = checkout;
-    const verdict = checkConsumption(wanted, consumption, this.units, check);
+    const verdict = checkConsumption(wanted, consumption, this.#units, check);
     if (verdict !== undefined && 'reason' in verdict) {
       this.#fail(checkout, notCoveredFailure(verdict, wanted.feature));
       return false;
     }
     if (verdict !== undefined) {
-      this.units.add(verdict.coverage.use);
+      this.#units.add(verdict.coverage.use);
       this.#lastConsumed = { call, use: verdict.coverage.use };
     }
     this.#emit({ kind: 'consumed', call, id, consumption });

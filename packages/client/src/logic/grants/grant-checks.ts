@@ -28,11 +28,11 @@ export function checkConsumption(
  * Whether the server counts the grant as the license does: in the same pool, at the same price, and shared or not. A
  * booking is never shared.
  */
-export function isCountedAs({ takes, share }: WireGrant, coverage: Covered, request?: WantedFeature): boolean {
+function isCountedAs({ takes, share }: WireGrant, coverage: Covered, request: WantedFeature): boolean {
   return (
     takes?.feature === coverage.takes?.feature &&
     takes?.count === coverage.takes?.count &&
-    (share === undefined) === (coverage.use.share === undefined || request?.book !== undefined)
+    (share === undefined) === (coverage.use.share === undefined || request.book !== undefined)
   );
 }
 

@@ -1,19 +1,13 @@
-import type { Covered } from '@lic/core';
-import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
+import type { ServerMessage } from '@lic/protocol/internal';
 import { type HandlerContext, handleMessage, recheckSession } from '../message-handlers.ts';
 import type { Emit } from '../outputs.ts';
-import type { ServerLink } from '../servers/server-links.ts';
+import type { GrantingMessage, ServerLink } from '../servers/server-links.ts';
 import { expiryFetchLeadMs } from '../timing.ts';
-import { checkConsumption, checkOffers, isCountedAs } from './grant-checks.ts';
-import type { Offer } from './holdings.ts';
 import type { KnownLicenses } from './known-license.ts';
-
-type GrantingType = 'granted' | 'resumed' | 'consumed' | 'borrowed';
 
 /**
  * Keeps the license of each connection up to date (guarantee C2 Verified licenses). A license is
- * fetched through the welcome of a second connection, which works with servers of every version. Meanwhile the first
- * connection's messages are queued.
+ * fetched through the welcome of a second connection. Meanwhile the first connection's messages are queued.
  */
 export class LicenseFetches {
   readonly #context: HandlerContext;
@@ -27,8 +21,7 @@ export class LicenseFetches {
   /** Processes a message, unless it has to wait for a license. */
   receive(link: ServerLink, message: ServerMessage): void {
     if (link.fetch !== null) link.fetch.later.push(message);
-    else if (!isGranting(message)) handleMessage(this.#context, link, message);
-    else if (!putNamedFirst(link, message) || this.#mayBeOutdated(link, message)) this.#fetch(link, message);
+    else if (isGranting(message) && !putNamedFirst(link, message)) this.#fetch(link, message);
     else handleMessage(this.#context, link, message);
   }
 
@@ -76,57 +69,25 @@ export class LicenseFetches {
     return session.bound === null ? undefined : links.get(session.bound.link);
   }
 
-  #fetch(link: ServerLink, cause: ServerMessage | undefined): void {
+  #fetch(link: ServerLink, cause: GrantingMessage | undefined): void {
     link.fetch = { cause, later: [] };
     this.#emit({ kind: 'fetchLicense', link: link.id, address: link.address });
-  }
-
-  /** Whether an answer without a license hash disagrees with the known license, which suggests a reload. */
-  #mayBeOutdated(link: ServerLink, message: ServerMessage): boolean {
-    const { session, checkouts, clocks } = this.#context;
-    if (link.licenses.length === 0 || namedIn(message) !== undefined) return false;
-    const check = { licenses: link.licenses.slice(0, 1), wallMs: clocks.wallMs };
-    if (message.t === 'consumed') {
-      const request = checkouts.wantedOf(message.seq, session.requests.byId(message.id));
-      const verdict = request && checkConsumption(request, message.consumption, checkouts.units, check);
-      return verdict !== undefined && 'reason' in verdict;
-    }
-    const offers = grantsIn(message).flatMap((grant): Offer[] => {
-      const request = checkouts.wantedOf(grant.checkoutSeq, session.requests.carrying(grant.checkoutSeq));
-      return request === undefined ? [] : [{ request, grant }];
-    });
-    const covered = checkOffers(offers, session.holdings, check);
-    return 'reason' in covered || offers.some(({ grant }, at) => differs(grant, covered[at]?.coverage));
   }
 }
 
 /** Whether the message is one of the answers that depend on a license. */
-function isGranting(message: ServerMessage): message is Extract<ServerMessage, { t: GrantingType }> {
+function isGranting(message: ServerMessage): message is GrantingMessage {
   const { t } = message;
   return t === 'granted' || t === 'resumed' || t === 'consumed' || t === 'borrowed';
 }
 
-function namedIn(message: ServerMessage): string | undefined {
-  return isGranting(message) ? message.licenseHash : undefined;
-}
-
-/** Marks the license that the message names as in force. Returns false if it is not verified for this server. */
-function putNamedFirst(link: ServerLink, message: ServerMessage): boolean {
+/**
+ * Marks the license that the answer names as in force. Returns false if it names none that is verified for this server.
+ */
+function putNamedFirst(link: ServerLink, { licenseHash }: GrantingMessage): boolean {
   const { licenses } = link;
-  const hash = namedIn(message);
-  if (hash === undefined || licenses.length === 0 || licenses[0]?.hash === hash) return true;
-  const named = licenses.find((license) => license.hash === hash);
+  if (licenses.length === 0 || licenses[0]?.hash === licenseHash) return true;
+  const named = licenses.find(({ hash }) => hash === licenseHash);
   if (named !== undefined) link.licenses = [named, ...licenses.filter((license) => license !== named)];
   return named !== undefined;
-}
-
-function grantsIn(message: ServerMessage): readonly WireGrant[] {
-  if (message.t === 'granted') return [message.grant, ...(message.more ?? [])];
-  return message.t === 'resumed' ? message.grants : [];
-}
-
-function differs(grant: WireGrant, licensed: Covered | undefined): boolean {
-  if (licensed === undefined || !isCountedAs(grant, licensed) || grant.vendorData !== licensed.vendorData) return true;
-  // Servers of version 0.0.0 send no `expiresAtMs`.
-  return grant.expiresAtMs !== undefined && grant.expiresAtMs !== licensed.expiresAtMs;
 }

@@ -17,9 +17,9 @@ it('does not delay reconnecting if there are few clients', () => {
   expect(time.nextMs(5)).toBe(Infinity);
 });
 
-it('picks one random delay per loss, at most half the total reconnect time and a quarter of the lease', () => {
+it('picks one random delay per loss, at most the announced spread and a quarter of the lease', () => {
   const time = reconnectDelay();
-  time.announce({ returnOverMs: 10_000 });
+  time.announce({ spreadOverMs: 5_000 });
   const delays = Array.from({ length: 50 }, () => {
     time.found();
     const atMs = time.afterLoss(0, lease);
@@ -28,7 +28,7 @@ it('picks one random delay per loss, at most half the total reconnect time and a
     return atMs;
   });
   expect(Math.min(...delays)).toBeGreaterThanOrEqual(0);
-  expect(Math.max(...delays)).toBeLessThan(10_000 / 2);
+  expect(Math.max(...delays)).toBeLessThan(5_000);
   expect(new Set(delays).size).toBeGreaterThan(25);
   time.found();
   expect(time.afterLoss(0, { lengthMs: 4, untilMs: 4 })).toBeLessThan(1);

@@ -3,8 +3,6 @@ import type { Lease } from '../grants/holdings.ts';
 
 /** The longest delay as a fraction of the lease, since the seats have to be confirmed in time. */
 const delayFractionMax = 1 / 4;
-/** Where a server announces no spread, clients reconnect within this fraction of the total reconnect time. */
-const arrivalFraction = 1 / 2;
 /** A client with less than this fraction of its lease left reconnects at once. */
 const leftFractionMin = 1 / 2;
 /**
@@ -40,7 +38,7 @@ export class ReconnectDelay {
   }
 
   /** Takes over what a server has announced. */
-  announce({ returnOverMs = 0, spreadOverMs = returnOverMs * arrivalFraction }: Crowd): void {
+  announce({ returnOverMs = 0, spreadOverMs = 0 }: Crowd): void {
     this.#overMs = returnOverMs;
     this.#spreadMs = spreadOverMs;
   }

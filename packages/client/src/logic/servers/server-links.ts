@@ -10,6 +10,9 @@ import { AddressBook, type AddressBookParts, byPreference, isNetworkFailure } fr
 import { Dials, type DialTiming } from './dials.ts';
 import { Lookups } from './lookups.ts';
 
+/** An answer that may be accepted only under a verified license. */
+export type GrantingMessage = Extract<ServerMessage, { t: 'granted' | 'resumed' | 'consumed' | 'borrowed' }>;
+
 /** A connection to a verified server. */
 export interface ServerLink {
   readonly id: LinkId;
@@ -35,7 +38,6 @@ export interface ServerLink {
   /** Whether the server says that it relays requests to the leader. */
   relays: boolean;
   /** Whether the server accepts the key of a booking. */
-  readonly knowsBookings: boolean;
   /** Whether the server asks to be avoided. */
   isAvoided: boolean;
   /** The time from the dial to the welcome, ms. */
@@ -46,7 +48,7 @@ export interface ServerLink {
   /** When the server's license was last fetched, by the wall clock, ms. */
   fetchedWallMs: number;
   /** The pending license fetch, with the message that needs the license and the messages that arrived after it. */
-  fetch: { readonly cause: ServerMessage | undefined; readonly later: ServerMessage[] } | null;
+  fetch: { readonly cause: GrantingMessage | undefined; readonly later: ServerMessage[] } | null;
 }
 
 /** How long a search waits for a slow server before it dials another. */
@@ -267,7 +269,6 @@ export class ServerLinks {
       doubtedSinceMs: null,
       hasBindingOut: false,
       relays: welcome.relays === true,
-      knowsBookings: welcome.bookings === true,
       isAvoided: welcome.avoid === true,
       roundTripMs: endpoint.roundTripMs,
       upMs: nowMs,

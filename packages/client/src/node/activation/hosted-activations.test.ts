@@ -209,7 +209,6 @@ test('a machine without a host id activates only a hosted key', async () => {
   onTestFinished(() => facts.mockRestore());
   await using client = open();
   expect(await client.activate('KEY')).toMatchObject({ isHosted: true });
-  // A service of 0.6.0 answers BAD_REQUEST.
   for (const code of ['LICENSE_KEY_WRONG_KIND', 'BAD_REQUEST', 'LICENSE_KEY_UNKNOWN']) {
     service.answer = { error: { code, message: 'The service says so.' } };
     expect(await client.activate('KEY').catch(errorCode)).toBe('HOST_ID_UNKNOWN');

@@ -148,14 +148,4 @@ export const failoverScenarios: readonly Scenario[] = [
       wait(400, { server: 3 }),
     ],
   },
-  {
-    name: 'among many clients, a reconnect is delayed by at most a quarter of the lease',
-    guarantees: ['B4'],
-    steps: [
-      holding('crowded1'),
-      start('leader2'),
-      kill(1),
-      expect({ t: 'resume', server: 2 }, { withinMs: leaseMs / 4 + failoverMs }),
-    ],
-  },
 ];

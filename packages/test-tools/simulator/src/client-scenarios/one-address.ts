@@ -130,7 +130,7 @@ export const oneAddressScenarios: readonly Scenario[] = [
     name: 'among many clients, a busy server gets no second connection for half of what is left of the lease',
     guarantees: ['B4'],
     steps: [
-      holding('crowded1'),
+      holding('spread1'),
       freeze,
       reset(1),
       expect(hello, { withinMs: leaseMs + failoverMs }),

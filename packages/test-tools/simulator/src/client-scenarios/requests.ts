@@ -330,15 +330,15 @@ export const requestScenarios: readonly Scenario[] = [
     ],
   })),
   {
-    name: "a booking's key is shown only to servers that know bookings",
+    name: "a booking's key is sent with each copy of a checkout",
     guarantees: ['L9'],
     steps: [
-      start('bookings1'),
+      start('leader1'),
       checkout('a'),
       expect({ t: 'checkout', server: 1, booking: setup.booking }),
       start('leader2'),
       kill(1),
-      expect({ t: 'checkout', server: 2, booking: null }, { withinMs: failoverMs }),
+      expect({ t: 'checkout', server: 2, booking: setup.booking }, { withinMs: failoverMs }),
     ],
   },
 ];
@@ -348,7 +348,7 @@ export const schedulerScenarios: readonly Scenario[] = [
     name: 'a client that has booked 3 of 4 seats can check them out',
     guarantees: ['L9', 'C1'],
     steps: [
-      start('bookings1'),
+      start('leader1'),
       call('book', { as: 'booking', feature: 'compare', count: 3 }),
       expect({ t: 'checkout', count: 3, booking: null }, { as: 'first' }),
       granted('first', grant(1, { count: 3 })),

@@ -1,9 +1,7 @@
 // Many clients lose their server at once, and those that only hold seats return slowly.
 import { failoverMs, firstRequest, grant, granted, heartbeatAnswer, kill, reply, resumes, start } from './servers.ts';
 import { answer, checkout, expect, holds, jump, listen, result, type Scenario, type Steps, wait } from './steps.ts';
-import { leaseMs } from './values.ts';
-
-const crowd = { returnOverMs: 600_000, spreadOverMs: 1_800_000 };
+import { crowd, leaseMs } from './values.ts';
 
 /** The client gets the seat `a` with this lease, and each heartbeat's answer announces the crowd. */
 const holdingInCrowd = (seatLeaseMs = leaseMs): Steps => [
@@ -56,7 +54,7 @@ const frozenLeaderScenarios = [10_000, 60_000].map(
 
 export const slowReturnScenarios: readonly Scenario[] = [
   {
-    name: 'a slower spread delays a reconnect by at most a quarter of the lease',
+    name: 'among many clients, a reconnect is delayed by at most a quarter of the lease',
     guarantees: ['B4'],
     steps: [
       holdingInCrowd(),

@@ -42,6 +42,8 @@ const hints = servers.map(({ rank, name, identity, address }) => ({
   addresses: [address],
 }));
 const settings = { repeatAfterMs: 250, leaseMs };
+/** What a leader with many clients announces. */
+export const crowd = { returnOverMs: 600_000, spreadOverMs: 1_800_000 };
 
 /** The server with the rank `term` is the leader of that term. */
 async function welcome(rank: number, term: number, changes: Partial<WelcomeMessage> = {}): Promise<WelcomeMessage> {
@@ -54,6 +56,7 @@ async function welcome(rank: number, term: number, changes: Partial<WelcomeMessa
     server: { key: identity.publicKey, name, rank },
     instance: 'Yx3qZ0m1TtW5k2nB8vR7cA',
     bootId: 'b0Jv5sX2l9Qf3wN6t8Ku1g',
+    bookings: true,
     certificateSha256: setup.certificateSha256,
     license,
     licenseHash: sha256Hex(changes.license ?? license),
@@ -82,8 +85,8 @@ export const welcomes = {
   bookings1: await welcome(1, 1, { bookings: true }),
   crowded1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000 } }),
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
-  busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, returnOverMs: 600_000 } }),
-  spread1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000, spreadOverMs: 1_800_000 } }),
+  busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, ...crowd } }),
+  spread1: await welcome(1, 1, { settings: { ...settings, ...crowd } }),
   larger1: await welcome(1, 1, { license: larger }),
   forged1: await welcome(1, 1, { license: forged }),
   intercepted1: await welcome(1, 1, { certificateSha256: sha256Hex('another certificate') }),

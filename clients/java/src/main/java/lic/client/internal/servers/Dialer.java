@@ -12,7 +12,6 @@ import lic.client.internal.wire.ServerMessage;
 
 /** Opens links, and has what their hellos need. */
 public final class Dialer {
-  /** Every released server has this version. */
   private static final int PROTOCOL = 3;
 
   final Log log;

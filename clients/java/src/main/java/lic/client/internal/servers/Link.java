@@ -299,6 +299,11 @@ public final class Link implements Connection.Listener {
       String vendor = LicenseText.claimedVendor(String.valueOf(body.json().value("license")));
       throw new LicenseException(cause.code(), cause.getMessage(), Map.of("vendor", vendor));
     }
+    if (!body.hasBookings()) {
+      throw new LicenseException(
+          "PROTOCOL_UNSUPPORTED",
+          "it is too old for this product, so ask its administrator to upgrade it");
+    }
     welcome = message;
     connection.verified();
     control = body.control();

@@ -1,19 +1,12 @@
 package lic.client.internal.session;
 
-import java.util.List;
 import lic.client.Seat;
-import lic.client.internal.license.Claim;
-import lic.client.internal.license.Coverage;
 import lic.client.internal.license.Issuer;
 import lic.client.internal.license.Trust;
-import lic.client.internal.license.Use;
-import lic.client.internal.license.Verdict;
 import lic.client.internal.servers.Dialer;
 import lic.client.internal.servers.Link;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
-import lic.client.internal.wire.Body;
-import lic.client.internal.wire.Grant;
 import lic.client.internal.wire.ServerMessage;
 
 /**
@@ -94,12 +87,9 @@ final class LicenseGate {
 
   private boolean admits(ServerMessage message, Step step) {
     boolean isFetched = fetch == null && cause == message;
-    String hash = message.licenseHash();
-    Issuer named = hash == null ? null : dialer.trust().issuer(issuer.key(), hash);
+    Issuer named = dialer.trust().issuer(issuer.key(), message.licenseHash());
     if (named != null) {
       issuer = named;
-      return true;
-    } else if (hash == null && (isFetched || !suggestsReload(message, step.now()))) {
       return true;
     } else if (isFetched) {
       // The next link learns more if there were two reloads, or if a relay has applied a reload
@@ -147,46 +137,5 @@ final class LicenseGate {
         session.calls.release(holding);
       }
     }
-  }
-
-  /**
-   * Servers before 0.2.0 name no license. An answer that disagrees with the known one suggests that
-   * it is outdated.
-   */
-  private boolean suggestsReload(ServerMessage message, Moment now) {
-    Call asked = session.callOf(message);
-    List<Use> uses = session.calls.holdings.uses();
-    if (message.body() instanceof Body.Resumed resumed) {
-      return resumed.grants().stream()
-          .anyMatch(
-              grant ->
-                  differs(
-                      session.calls.queued.get(grant.checkoutSeq()), List.of(grant), uses, now));
-    } else if (message.body() instanceof Body.Consumed consumed
-        && asked != null
-        && !asked.wanted.isEmpty()) {
-      return check(
-              new Claim(Claim.Kind.CONSUMPTION, asked.wanted.get(0), consumed.units()), uses, now)
-          instanceof Verdict.NotCovered;
-    }
-    return message.body() instanceof Body.Granted granted
-        && differs(asked, granted.grants(), uses, now);
-  }
-
-  private boolean differs(Call call, List<Grant> grants, List<Use> uses, Moment now) {
-    for (int at = 0; call != null && at < Math.min(grants.size(), call.wanted.size()); at++) {
-      Grant grant = grants.get(at);
-      Verdict verdict =
-          check(new Claim(Claim.Kind.GRANT, call.wanted.get(at), grant.seats()), uses, now);
-      if (!(verdict instanceof Verdict.Covered terms) || !grant.agreesWith(terms)) {
-        return true;
-      }
-      uses.add(terms.use());
-    }
-    return false;
-  }
-
-  private Verdict check(Claim claim, List<Use> uses, Moment now) {
-    return Coverage.check(issuer.license().entitlements(), claim, now.wallMs(), uses);
   }
 }

@@ -85,12 +85,6 @@ final class Session {
     return requests.oldest() != null || calls.isAnyPending();
   }
 
-  /** The call that a message answers, or null. */
-  Call callOf(ServerMessage message) {
-    Pending request = requests.awaiting(message.id());
-    return request == null ? calls.queued.get(message.seq()) : request.call;
-  }
-
   /** Since when the server owes an answer, monotonic. Infinite if it owes none. */
   double silentSinceMs() {
     Pending request = oldestInFlight();
@@ -250,9 +244,8 @@ final class Session {
     }
     if (request.seq > 0) {
       head = head.with("seq", request.seq).with("awaited", requests.oldest().seq);
-      // An older server would refuse the field, so each copy decides for itself.
-      boolean isBooked = request.call.type == Call.Type.CHECKOUT && server.hasBookings();
-      head = head.with("booking", isBooked ? identity.booking() : null);
+      boolean isCheckout = request.call.type == Call.Type.CHECKOUT;
+      head = head.with("booking", isCheckout ? identity.booking() : null);
     }
     return request.fields.with(head);
   }

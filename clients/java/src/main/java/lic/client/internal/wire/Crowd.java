@@ -13,7 +13,8 @@ public record Crowd(double returnOverMs, double spreadOverMs) {
   public static final Crowd NONE = new Crowd(0, 0);
 
   static Crowd read(JsonObject json) {
-    double returnOverMs = ServerMessage.duration(json, "returnOverMs", 0);
-    return new Crowd(returnOverMs, ServerMessage.duration(json, "spreadOverMs", returnOverMs / 2));
+    return new Crowd(
+        ServerMessage.duration(json, "returnOverMs", 0),
+        ServerMessage.duration(json, "spreadOverMs", 0));
   }
 }

@@ -18,7 +18,7 @@ import lic.client.internal.license.Dates;
  * fake. Unknown types and fields pass, since newer servers may add some.
  *
  * @param id {@link #ABSENT} in a notice; {@code seq} and {@code epoch} may be absent too
- * @param licenseHash null from servers before 0.2.0
+ * @param licenseHash the license under which the message grants; null if it grants nothing
  * @param receipt null if there is none
  */
 public record ServerMessage(
@@ -48,7 +48,7 @@ public record ServerMessage(
         json.has("id") ? json.whole("id") : ABSENT,
         json.has("seq") ? json.whole("seq") : ABSENT,
         epochOf(type, json),
-        json.text("licenseHash", null),
+        isGranting(type) ? json.text("licenseHash") : null,
         duration(json, "leaseExtensionMs", 0),
         receipt != null && receipt.length() <= RECEIPT_CHARS_MAX ? receipt : null,
         bodyOf(type, json));
@@ -56,6 +56,10 @@ public record ServerMessage(
 
   /** Whether the message may be accepted only under a verified license. */
   public boolean isGranting() {
+    return isGranting(type);
+  }
+
+  private static boolean isGranting(String type) {
     return switch (type) {
       case "granted", "resumed", "consumed", "borrowed" -> true;
       default -> false;

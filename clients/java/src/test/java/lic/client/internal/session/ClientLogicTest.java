@@ -225,7 +225,7 @@ class ClientLogicTest {
         4,
         random -> {
           server = new ScriptedServer(random.nextLong());
-          server.extras = JsonObject.EMPTY.with("returnOverMs", 20_000).with("receipt", "signed");
+          server.extras = JsonObject.EMPTY.with("spreadOverMs", 10_000).with("receipt", "signed");
           hold();
           server.run(LEASE_MS / 4);
           server.disconnect();

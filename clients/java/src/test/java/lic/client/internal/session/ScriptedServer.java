@@ -239,6 +239,7 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
             .with("id", message.has("id") ? message.whole("id") : null)
             .with("seq", message.number("seq", 0))
             .with("epoch", type.equals("resume") ? ++epoch : epoch)
+            .with("licenseHash", licenseHash())
             .with(extras);
     JsonObject scripted = script.getOrDefault(type, new ArrayDeque<>()).poll();
     if (scripted != null) {
@@ -246,10 +247,7 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
     }
     return switch (type) {
       case "hello" -> welcome(message.text("nonce"));
-      case "checkout" ->
-          head.with("t", "granted")
-              .with("grant", grant(message.whole("seq")))
-              .with("licenseHash", licenseHash());
+      case "checkout" -> head.with("t", "granted").with("grant", grant(message.whole("seq")));
       case "resume" ->
           head.with("t", "resumed")
               .with("grants", grants)
@@ -293,6 +291,7 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
             .with("server", JsonObject.EMPTY.with("key", Signer.SERVER.key()))
             .with("certificateSha256", "certificate")
             .with("licenseHash", licenseHash())
+            .with("bookings", true)
             .with("state", "in-control")
             .with("term", 1)
             .with("servers", List.of())

@@ -47,10 +47,9 @@ class SearchTimingTest {
   }
 
   @Test
-  void spreadsOverWhatIsAnnouncedOrElseOverHalfOfTheEstimate() {
+  void spreadsOverWhatIsAnnounced() {
     assertSpreadOver(6000, CROWD.with("spreadOverMs", 6000));
     assertSpreadOver(6000, JsonObject.EMPTY.with("spreadOverMs", 6000));
-    assertSpreadOver(1000, CROWD);
   }
 
   @Test
