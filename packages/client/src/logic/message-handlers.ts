@@ -183,8 +183,10 @@ function handleGranted(context: HandlerContext, link: ServerLink, answered: Answ
     if (isCheckout) checkouts.again(seq, request, session, clocks.monotonicMs);
     return;
   }
-  if (session.holdings.get(grant.id) !== undefined || session.releasing.has(grant.id)) return;
+  if (session.releasing.has(grant.id)) return;
   if (isCheckout && checkouts.granted(answered, [grant], session, checkOf(context, link))) return;
+  // A held grant stays, whether this is a repeat or a new grant that was just refused for having its id.
+  if (session.holdings.get(grant.id) !== undefined) return;
   release(session, grant.id);
   checkouts.displace();
 }
