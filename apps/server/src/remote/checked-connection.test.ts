@@ -3,7 +3,7 @@ import type { StatusReport } from '@lic/protocol';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { answerAt } from '../site/by-key/replacement/survey.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { olderServer } from '../testing/older-server.ts';
+import { olderServer, reportOfOlderRelease } from '../testing/older-server.ts';
 import { lic } from '../testing/printed.ts';
 import { connect } from './requests.ts';
 import { transportsWith } from './server-list.ts';
@@ -20,11 +20,6 @@ const at = (...servers: readonly string[]): string[] => [
   ...['--servers', servers.join(), '--vendor-key', triad.vendorKey],
   ...['--token-file', triad.at(1, 'data', 'admin.token')],
 ];
-
-const reportOfOlderRelease = ({ ledgerVersion: _, ...report }: StatusReport): StatusReport => ({
-  ...report,
-  servers: report.servers.map((server) => ({ ...server, version: '1.0.0' })),
-});
 
 const notReady = (client: Connection, { id }: { readonly id?: number }): void =>
   void client.send(JSON.stringify({ t: 'error', id, code: 'NOT_READY', message: 'Moving.', retryable: true }));
@@ -53,6 +48,15 @@ it.each([
   expect(stderr).toContain(`The server "lic1" at ${server.address} runs lic 1.0.0`);
   expect(stderr).toContain('(SERVER_TOO_OLD)');
   expect({ code, stdout, sent }).toEqual({ code: 1, stdout: '', sent: [] });
+});
+
+it.each(['challenge', 'bookings'])('takes a server whose welcome lacks `%s` for too old', async (field) => {
+  await using server = await olderServer(triad, { welcomeLacks: [field] });
+  const unreachable = `tcp://127.0.0.1:${triad.port(2)}`;
+  for (const command of [['status'], ['backup', triad.folder.at('none.gz')]]) {
+    const { stderr } = await lic(...command, ...at(unreachable, server.address));
+    expect(stderr).toContain(`The server at ${server.address} runs an older release`);
+  }
 });
 
 it('does not say that a server which is too old has no sign-in', async () => {

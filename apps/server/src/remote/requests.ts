@@ -6,7 +6,7 @@ import { roleFor } from '@lic/protocol/internal';
 import { CheckedConnection } from './checked-connection.ts';
 import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';
-import { isServerTooOld } from './server-release.ts';
+import { handshakeError, isServerTooOld } from './server-release.ts';
 
 /** The timeout for connecting and receiving the welcome. */
 const connectMs = 2_000;
@@ -26,7 +26,7 @@ export async function connect(server: KnownServer, access: Access, timeoutMs = c
     ...access,
     connectTimeoutMs: route.isHosted ? hostedConnectMs : timeoutMs,
     agent: administrationAgent,
-  }).catch(throwWithLapse);
+  }).catch((error: unknown) => throwWithLapse(handshakeError(error, route)));
   return new CheckedConnection(connection, route);
 }
 

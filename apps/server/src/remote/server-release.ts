@@ -25,7 +25,7 @@ export function isFromOlderRelease(report: StatusReport, name: string): boolean 
   // Without a quorum or a license, no release reports a ledger version. Supported ones give the cause of each problem.
   const own = report.servers.find((server) => server.name === name);
   if (own?.trouble !== undefined) return own.troubleCause === undefined;
-  const lost = report.noticeDetails?.find(({ code }) => code === 'SERVER_LOST');
+  const lost = report.noticeDetails.find(({ code }) => code === 'SERVER_LOST');
   if (lost !== undefined) return lost.cause === undefined;
   // This is the last resort, because a program that embeds the server may report any version of its own.
   return own !== undefined && hasUnsupportedVersion(own);
@@ -42,8 +42,16 @@ export function olderReleaseError(report: StatusReport, name: string, route: Ser
   return serverTooOld(`The ${asked}, or its leader "${leader.name}",`, route, { name });
 }
 
+/** The error for a failed handshake, which the oldest releases fail because their welcome lacks a field. */
+export function handshakeError(error: unknown, route: ServerRoute): unknown {
+  if (!isLicError(error)) return error;
+  const lacksChallenge = isLicError(error.cause, 'BAD_MESSAGE') && error.cause.details['path'] === 'challenge';
+  const isTooOld = lacksChallenge || error.details['reason'] === 'SERVER_TOO_OLD';
+  return isTooOld ? serverTooOld(`The server at ${route.address}`, route) : error;
+}
+
 /** `subject` names the server at the start of a sentence. */
-export function serverTooOld(
+function serverTooOld(
   subject: string,
   { address, isHosted }: ServerRoute,
   { name, version }: Partial<Pick<Server, 'name' | 'version'>> = {},

@@ -35,3 +35,8 @@ export async function olderServer(
     },
   });
 }
+
+/** The report as the last unsupported release makes it. */
+export function reportOfOlderRelease({ ledgerVersion: _, ...report }: StatusReport): StatusReport {
+  return { ...report, servers: report.servers.map((server) => ({ ...server, version: '1.0.0' })) };
+}

@@ -26,7 +26,7 @@ const hasLapsed = (notices: readonly Notice[] = []): boolean => notices.some(({ 
 
 /** A report as a hosted customer sees it. */
 export function withHostedNotices<Report extends Health>(report: Report): Report {
-  const noticeDetails = (report.noticeDetails ?? []).flatMap(({ server: _, ...notice }): Notice[] => {
+  const noticeDetails = report.noticeDetails.flatMap(({ server: _, ...notice }): Notice[] => {
     // The notice of the lapse says the same.
     if (notice.code === 'FEATURE_ENDED' && hasLapsed(report.noticeDetails)) return [];
     const advice = hostedCodes.has(notice.code) ? notice.advice : adviceByCode[notice.code];
@@ -53,5 +53,5 @@ export function hostedVerdictOn(health: Health, isCurrent: boolean): Verdict {
       text: 'New checkouts are not possible. Existing checkouts stay valid until their leases expire.',
     };
   if (!open) return closedVerdictOn(health);
-  return healthyVerdictOn(noticeDetails ?? [], 'The vendor hosts these seats for you.');
+  return healthyVerdictOn(noticeDetails, 'The vendor hosts these seats for you.');
 }

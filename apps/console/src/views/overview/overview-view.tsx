@@ -24,7 +24,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const { pools, servers, controlChanges = [] } = status;
   const hasServers = !isHosted();
   const forming = hasServers ? describeForming(status) : undefined;
-  const notices = forming?.notices ?? status.noticeDetails ?? [];
+  const notices = forming?.notices ?? status.noticeDetails;
   const hasSteps = notices.some(({ seeNextSteps }) => seeNextSteps === true);
   const isCurrent = connection.outage.value === undefined;
   const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);

@@ -18,7 +18,7 @@ const needText = ({ length }: readonly Notice[]) => `${countText(length, 'notice
 
 /** The health of the service. Notices about the license never hide it, and neither does an acknowledgement. */
 export function verdictOn(health: Health, isCurrent: boolean): Verdict {
-  const { quorum, degraded, open, noticeDetails = [] } = health;
+  const { quorum, degraded, open, noticeDetails } = health;
   if (!isCurrent)
     return {
       tone: 'critical',
@@ -74,7 +74,7 @@ export function closedVerdictOn({ openFeatures = 0 }: Pick<Health, 'openFeatures
 }
 
 /** The state of the license. Undefined if there is no notice about it. */
-export function licenseVerdictOn({ noticeDetails = [] }: Pick<Health, 'noticeDetails'>): Verdict | undefined {
+export function licenseVerdictOn({ noticeDetails }: Pick<Health, 'noticeDetails'>): Verdict | undefined {
   const notices = noticeDetails.filter(isLicenseNotice);
   if (notices.length === 0) return undefined;
   const pressing = notices.filter(isPressing);

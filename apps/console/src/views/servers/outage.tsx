@@ -9,6 +9,6 @@ export function LastContact({ server: { lastContact } }: { readonly server: Serv
 
 /** Why the other servers can't reach a server. */
 export function OutageCause({ server, status }: { readonly server: Server; readonly status: StatusEvent }) {
-  const lost = status.noticeDetails?.find((one) => one.code === 'SERVER_LOST' && one.server === server.name);
+  const lost = status.noticeDetails.find((one) => one.code === 'SERVER_LOST' && one.server === server.name);
   return <Message text={lost?.text ?? 'The server is not responding.'} />;
 }

@@ -9,11 +9,11 @@ import type { Server } from './server-card.tsx';
 
 interface UserSettingProps {
   readonly servers: readonly Server[];
-  readonly noticeDetails: readonly Notice[] | undefined;
+  readonly noticeDetails: readonly Notice[];
 }
 
 /** The environment variable with which the vendor's products find these servers. */
-export function UserSetting({ servers, noticeDetails = [] }: UserSettingProps) {
+export function UserSetting({ servers, noticeDetails }: UserSettingProps) {
   const vendor = useLicenses().value?.licenses[0]?.vendor;
   const code = useRef<HTMLElement>(null);
   if (vendor === undefined) return null;

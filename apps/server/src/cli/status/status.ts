@@ -169,7 +169,7 @@ function failoverTexts({ controlChanges = [], control }: StatusReport): readonly
 const marks = { critical: ['red', '!'], warning: ['yellow', '!'], info: ['dim', 'i'] } as const;
 
 function showNotices(report: StatusReport): void {
-  const all = describeForming(report)?.notices ?? report.noticeDetails ?? [];
+  const all = describeForming(report)?.notices ?? report.noticeDetails;
   for (const shown of [...all.filter((one) => !one.acknowledged), ...all.filter((one) => one.acknowledged)]) {
     const { code, severity, acknowledged } = shown;
     const advice = shown.seeNextSteps === true ? 'See the next steps below.' : shown.advice;
@@ -279,7 +279,7 @@ const doubleGrantTexts = [
   ['SERVER_REPLACED', 'Replaced by the vendor'],
 ] as const;
 
-function doubleGrantOf({ noticeDetails = [] }: StatusReport): (typeof doubleGrantTexts)[number] | undefined {
+function doubleGrantOf({ noticeDetails }: StatusReport): (typeof doubleGrantTexts)[number] | undefined {
   return doubleGrantTexts.find(([code]) => noticeDetails.some((one) => one.code === code));
 }
 
@@ -314,7 +314,7 @@ function closedText({ open, openFeatures = 0 }: StatusReport): string {
 }
 
 function healthText(report: StatusReport): string {
-  const { degraded, servers, noticeDetails = [] } = report;
+  const { degraded, servers, noticeDetails } = report;
   if (degraded) return style('yellow', 'Degraded');
   if (noticeDetails.some(({ code }) => code === 'FREQUENT_ELECTIONS')) return style('yellow', 'Unstable');
   if (servers.some((server) => isCatchingUp(server, report))) return style('yellow', 'Catching up');

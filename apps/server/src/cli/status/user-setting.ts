@@ -8,7 +8,7 @@ export function userSetting(report: StatusReport, answers: readonly StatusAnswer
   const [license] = answers.flatMap((one) => ('report' in one && one.report === report ? [one.license] : []));
   if (license === undefined) return undefined;
   // The addresses are those of the reporting server's configuration.
-  if (report.noticeDetails?.some(({ code }) => code === 'ADDRESS_OUTDATED'))
+  if (report.noticeDetails.some(({ code }) => code === 'ADDRESS_OUTDATED'))
     return "not shown while a server's configuration still contains the address of a replaced machine";
   return `${variableIn(license)}=${report.servers.flatMap(({ addresses }) => addresses.slice(0, 1)).join()}`;
 }

@@ -10,6 +10,7 @@ import { nearestExisting } from '../../files/nearest-existing.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { services } from '../../system/services/this-system.ts';
 import type { Backup } from './read-backup.ts';
 
@@ -88,7 +89,9 @@ async function checkAllGone(
 ): Promise<readonly string[]> {
   const asked = configuredServers(config, license.license).map(async ({ name, rank, addresses: [address = ''] }) => {
     const access = { vendorKey, transports: transportsWith() };
-    const connection = await connect({ address, name, rank, token: undefined }, access).catch(() => undefined);
+    const connection = await connect({ address, name, rank, token: undefined }, access).catch((error: unknown) => {
+      if (isServerTooOld(error)) throw error;
+    });
     connection?.close();
     return { name, welcome: connection?.welcome };
   });

@@ -2,6 +2,7 @@ import { copyFile } from 'node:fs/promises';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
 import { connect, tokenMissing } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
+import { isServerTooOld } from '../../remote/server-release.ts';
 import { writeBackup } from './backup-file.ts';
 import { copyUsage, type DamagedCopy } from './copy-usage.ts';
 import { type BackupForm, fetchBackup } from './fetch-backup.ts';
@@ -77,7 +78,7 @@ async function fromAnyServer(servers: readonly KnownServer[], task: Task): Promi
   // A server's admin token is always refused by the other servers, so that error is the least informative.
   const informative = failures.filter((error) => !isLicError(error, 'UNAUTHORIZED'));
   const damage = failures.filter((error) => isLicError(error, damagedCode));
-  throw [...damage, ...informative, ...failures, ...unreached, tokenMissing()][0];
+  throw [...damage, ...informative, ...unreached.filter(isServerTooOld), ...failures, ...unreached, tokenMissing()][0];
 }
 
 /**

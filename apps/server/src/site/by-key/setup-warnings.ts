@@ -34,10 +34,7 @@ export async function checkListApplied(
  *
  * @param others The first address of each other server that should be running.
  */
-export async function checkReachable(
-  { noticeDetails = [] }: StatusReport,
-  others: readonly string[],
-): Promise<boolean> {
+export async function checkReachable({ noticeDetails }: StatusReport, others: readonly string[]): Promise<boolean> {
   const notices = noticeDetails.filter(({ code }) => code === 'ADDRESS_UNREACHABLE').map(noticeLine);
   // A report does not wait for a port whose packets are dropped.
   const probes = others.map(async (address) =>

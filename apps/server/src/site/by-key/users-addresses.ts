@@ -10,7 +10,7 @@ interface Server {
 /** The address to give users for each server. It is the license's where the configured one leads to a replaced machine. */
 export function usersAddresses(
   servers: readonly Server[],
-  { noticeDetails = [] }: Pick<StatusReport, 'noticeDetails'>,
+  { noticeDetails }: Pick<StatusReport, 'noticeDetails'>,
 ): string[] {
   const isOutdated = (name: string): boolean =>
     noticeDetails.some(({ id }) => id.startsWith(`ADDRESS_OUTDATED/${name}@`));

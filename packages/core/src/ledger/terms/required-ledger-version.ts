@@ -1,5 +1,4 @@
 import type { License, LicenseFeature } from '../../license/license.ts';
-import { limitsReturns } from '../../license/newer-terms.ts';
 import type { InstallCommand } from '../commands/commands.ts';
 import { hasLongLicenses } from '../commands/version-gates.ts';
 import { earlyReturnsVersion, ledgerVersions, termsVersion } from '../contract/ledger-versions.ts';
@@ -35,4 +34,9 @@ function hasFirstTermsOnly({ supersedes, features }: License): boolean {
     features.length <= ledgerLimits.smallLicenseFeaturesMax &&
     features.every((feature) => Object.keys(feature).every((term) => firstTerms.has(term)))
   );
+}
+
+/** Whether some feature forbids or limits early returns of borrowed seats. */
+function limitsReturns({ features }: License): boolean {
+  return features.some(({ borrow }) => borrow?.returnsMax !== undefined);
 }
