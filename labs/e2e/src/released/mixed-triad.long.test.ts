@@ -29,6 +29,6 @@ describePreviousRelease((released) => {
       await triad.healthyLeader();
     }
     expect(holder.lines.join()).not.toMatch(/lost|ended/);
-    expect((await triad.status()).noticeDetails?.map(({ code }) => code)).not.toContain('LINK_REFUSED');
+    expect((await triad.status()).noticeDetails.map(({ code }) => code)).not.toContain('LINK_REFUSED');
   });
 });

@@ -113,6 +113,6 @@ for (const release of unsupported)
       await triad.healthyLeader();
       const { grants, noticeDetails } = await triad.agreed();
       expect(grants).toMatchObject([{ id: seat.id }]);
-      expect(noticeDetails?.map(({ code }) => code)).not.toContain('PEER_TOO_OLD');
+      expect(noticeDetails.map(({ code }) => code)).not.toContain('PEER_TOO_OLD');
     });
   });
