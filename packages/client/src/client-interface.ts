@@ -137,7 +137,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   status(options?: { readonly token?: string }): Promise<StatusReport>;
   /**
    * Sends an administrative request once, to any server. `token` must be valid at that server, so use `connectTo` to
-   * choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license names.
+   * choose one. The token signs the request and is never sent.
    */
   admin(request: AdminRequest, token: string): Promise<AdminResult>;
   /**

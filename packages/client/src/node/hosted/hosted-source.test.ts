@@ -5,7 +5,6 @@ import { sleep } from '@lic/runtime/internal/async';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { createServerClient } from '../../client.ts';
-import { connectTo } from '../../connection/direct.ts';
 import type { Grant } from '../../grants/grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
@@ -92,19 +91,6 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
   const checkout = (beganMs = runtime.monotonic()) => served.run(tryTwice(beganMs));
   return { served, runtime, record, vendor, key, source, checkout, proofs, logged };
 }
-
-test("a hosted server that poses as version 0.0.0 does not get an administrator's secret", async () => {
-  const { served, runtime } = await hosted();
-  const transports = [showing(served.network.transport('laptop'), certificateSha256)];
-  const options = { transports, runtime, vendorKey: served.vendorKey, access: first };
-  await using connection = await served.run(connectTo('mem://primary:1', options));
-  expect(connection.welcome.challenge).toBeUndefined();
-
-  const refusal = { code: 'SERVER_NOT_TRUSTED', message: expect.stringContaining('hosted servers never need') };
-  await expect(served.run(connection.admin({ verb: 'undrain' }, 'secret'))).rejects.toMatchObject(refusal);
-  await expect(served.run(connection.status({ token: 'secret' }))).rejects.toMatchObject(refusal);
-  expect(await served.run(connection.status())).toMatchObject({ inControl: 1 });
-});
 
 const failing = (code: string) => () => Promise.reject(new LicError(code, 'The service says so.'));
 

@@ -82,8 +82,6 @@ export const welcomes = {
   relay2: await welcome(2, 1, { relays: true }),
   candidate2: await welcome(2, 1, { state: 'candidate', control: null }),
   isolated1: await welcome(1, 1, { state: 'isolated', control: null }),
-  bookings1: await welcome(1, 1, { bookings: true }),
-  crowded1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000 } }),
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
   busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, ...crowd } }),
   spread1: await welcome(1, 1, { settings: { ...settings, ...crowd } }),
