@@ -27,7 +27,7 @@ export const ownBuild = {
   fileLogStore,
 } as const;
 
-/** The code that is measured. Every released commit has all of it. */
+/** The code that is measured. The previous release has all of it too. */
 export type Build = typeof ownBuild;
 
 /** The URL of a built file of a package in another checkout. */
@@ -38,14 +38,12 @@ export function builtModule(directory: string, name: string, file = 'index'): st
 /** Loads the code of another checkout. Throws if the checkout is not built. */
 export async function loadBuild(directory: string): Promise<Build> {
   const server = resolve(directory, 'apps/server');
-  // Before 0.2.0, the benchmark was built with the server.
-  const ledgerScript = [resolve(directory, 'labs/bench/dist/ledger.js'), join(server, 'dist/bench/ledger.js')].find(
-    existsSync,
-  );
-  if (ledgerScript === undefined) throw new Error(`${directory} is not a built checkout: run "npm run build" there`);
+  const ledgerScript = resolve(directory, 'labs/bench/dist/ledger.js');
+  if (!existsSync(ledgerScript)) throw new Error(`${directory} is not a built checkout: run "npm run build" there`);
   const load = (name: string, file?: string): Promise<Build> => import(builtModule(directory, name, file));
   const { createClient, connectTo } = await load('client');
-  const { createLedger, encodeCommand } = await load('core');
+  // A name may be public in one checkout, and internal in another.
+  const { createLedger, encodeCommand } = { ...(await load('core')), ...(await load('core', 'internal')) };
   return {
     command: join(server, 'bin/lic.js'),
     ledgerScript,

@@ -24,15 +24,6 @@ export const usage = `npm run fault-lab -- [--minutes M] [--seed S] [--only FAUL
   --history FILE   write the clients' calls and outcomes as JSON Lines
   --bug NAME       plant a bug of packages/test-tools/simulator/src/planted/README.md in the servers, to test the lab`;
 
-/** The names of faults in version 0.1.0. */
-const faultAliases: Readonly<Record<string, FaultKind>> = {
-  part: 'partition',
-  noHandles: 'noDescriptors',
-  cutDesk: 'cutClients',
-  killDesk: 'killClients',
-  pauseDesk: 'pauseClients',
-};
-
 const minutesMax = 60;
 const seedMax = 2 ** 32 - 1;
 
@@ -59,7 +50,7 @@ export function parseOptions(args: readonly string[]): Options {
 
 function readFaults(text: string | undefined): readonly FaultKind[] | undefined {
   return text?.split(',').map((name) => {
-    const kind = faultKinds.find((each) => each === (faultAliases[name] ?? name));
+    const kind = faultKinds.find((each) => each === name);
     if (kind === undefined)
       throw new Error(`--only: there is no fault ${name}; the faults are ${faultKinds.join(', ')}`);
     return kind;

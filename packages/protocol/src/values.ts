@@ -393,7 +393,6 @@ export type NoticeSeverity = Notice['severity'];
 export type ServerState = z.infer<typeof serverStateSchema>;
 export type ControlHint = z.infer<typeof controlHintSchema>;
 export type WireGrant = z.infer<typeof grantSchema>;
-export type WireBorrow = z.infer<typeof borrowedSchema>;
 export type WireConsumption = z.infer<typeof consumptionSchema>;
 export type WireQueuePlace = z.infer<typeof queuePlaceSchema>;
 /** A server's explanation of why it did not grant a request. */

@@ -41,7 +41,7 @@ export function parsePolicy(text: string): PolicyDocument {
 export function reviewPolicy(text: string): {
   readonly document: PolicyDocument;
   readonly warnings: readonly PolicyIssue[];
-  /** What {@link directoryGroupLines} returns. Absent if no group names a directory group. */
+  /** The line of each group that names a directory group. Absent if there is none. */
   readonly directoryLines?: ReadonlyMap<string, number>;
 } {
   const reader = new PolicyReader(text);
@@ -50,13 +50,6 @@ export function reviewPolicy(text: string): {
   const warnings = [...reader.numberWarnings, ...nameWarnings(reader.names, document)];
   warnings.sort((a, b) => a.line - b.line);
   return { document, warnings, ...(document.directoryGroups && { directoryLines: reader.directoryLines }) };
-}
-
-/** The line of each group that names a directory group. */
-export function directoryGroupLines(text: string): ReadonlyMap<string, number> {
-  const reader = new PolicyReader(text);
-  reader.read();
-  return reader.directoryLines;
 }
 
 /** Creates the error for a policy that is refused. */

@@ -62,6 +62,5 @@ export type {
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
 export type { SeededRandom } from './virtual/random.ts';
-// oxlint-disable-next-line typescript/no-deprecated -- Version 0.3.0 exports it.
 export type { VirtualClockOptions, VirtualRuntime } from './virtual/virtual-runtime.ts';
 export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

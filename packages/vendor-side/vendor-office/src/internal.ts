@@ -2,7 +2,6 @@
 
 export { inWords as causeInWords, isKnownCause } from './causes/cause.ts';
 export { productLines } from './customers/customer-list.ts';
-export { secretName } from './directory/layout.ts';
 export { mistakeInDirectory } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { surplusWarnings } from './hosting/seat-figures.ts';

@@ -37,7 +37,6 @@ export interface ServerLink {
   hasBindingOut: boolean;
   /** Whether the server says that it relays requests to the leader. */
   relays: boolean;
-  /** Whether the server accepts the key of a booking. */
   /** Whether the server asks to be avoided. */
   isAvoided: boolean;
   /** The time from the dial to the welcome, ms. */

@@ -50,7 +50,6 @@ export interface CheckoutItem extends Checked<typeof item> {}
 export interface SessionRequest extends Stamped, Checked<typeof request> {}
 
 export type InitializeCommand = CommandOf<'open'>;
-export type EnableCheckoutsCommand = CommandOf<'opened'>;
 /** Commits the time that has been waited since forming or a recovery. */
 export type WaitedCommand = CommandOf<'waited'>;
 export type RecoverCommand = CommandOf<'recover'>;
@@ -74,7 +73,6 @@ export type ConsumeCommand = CommandOf<'consume'>;
 export type ReturnCommand = CommandOf<'return'>;
 export type AcceptBorrowCommand = CommandOf<'acceptBorrow'>;
 export type DrainCommand = CommandOf<'drain'>;
-export type AcceptTimeCommand = CommandOf<'acceptTime'>;
 export type RaiseVersionCommand = CommandOf<'raiseVersion'>;
 export type SignCommand = CommandOf<'sign'>;
 export type AdminCommand = CommandOf<'admin'>;
@@ -89,6 +87,4 @@ export type SignInCommand = CommandOf<'signIn'>;
 export type SignOutCommand = CommandOf<'signOut'>;
 export type NoticeCommand = CommandOf<'notice'>;
 export type ExtendLeasesCommand = CommandOf<'extendLeases'>;
-export type IncidentCommand = CommandOf<'incident'>;
 export type YieldCommand = CommandOf<'yield'>;
-export type TickCommand = CommandOf<'tick'>;

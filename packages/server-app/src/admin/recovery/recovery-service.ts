@@ -10,7 +10,7 @@ import {
 } from '@lic/protocol/internal';
 import * as z from 'zod';
 import type { UpgradeHoldParts } from '../../cluster/members/upgrade-hold.ts';
-import { peerTooOld } from '../../cluster/peers/peer-generations.ts';
+import { peerTooOld } from '../../cluster/peers/supported-releases.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import { findEndpoint } from '../verbs/find-endpoint.ts';

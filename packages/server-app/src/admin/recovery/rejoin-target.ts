@@ -3,7 +3,7 @@ import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { ask } from '../../cluster/forming/offering.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
-import { peerTooOld } from '../../cluster/peers/peer-generations.ts';
+import { peerTooOld } from '../../cluster/peers/supported-releases.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { factsTimeoutMs, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 

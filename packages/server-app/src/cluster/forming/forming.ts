@@ -11,7 +11,7 @@ import {
 import { absentIncarnation, troubleCauseOf } from '@lic/interfaces/internal';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
-import { peerTooOld } from '../peers/peer-generations.ts';
+import { peerTooOld } from '../peers/supported-releases.ts';
 import type { TriadPeers } from '../peers/triad-peers.ts';
 import { type FormedRecord, formedSchema, isPartial } from './directory-record.ts';
 import type { DirectoryRecordStore } from './directory-record-store.ts';

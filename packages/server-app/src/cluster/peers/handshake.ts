@@ -22,9 +22,9 @@ import {
   shortKey,
   transcript,
 } from './peer-frames.ts';
-import { peerTooOld } from './peer-generations.ts';
 import { meetRival, type RivalConnection, type RivalHandler } from './rival-exchange.ts';
 import { isOfTooOldRelease } from './rival-priority.ts';
+import { peerTooOld } from './supported-releases.ts';
 
 /** This server's side of a handshake. */
 export interface HandshakeSelf {

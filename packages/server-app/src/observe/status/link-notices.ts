@@ -1,7 +1,7 @@
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { isNetworkFailure, type LinkFailureReason } from '../../cluster/peers/link-failure.ts';
-import { explainTooOld } from '../../cluster/peers/peer-generations.ts';
+import { explainTooOld } from '../../cluster/peers/supported-releases.ts';
 import type { ReportedFailure } from '../../cluster/replica/server-facts.ts';
 
 interface Explanation {

@@ -1,8 +1,8 @@
 import { type Notice, notice } from '@lic/protocol';
 import { noticeCodes } from '@lic/protocol/internal';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
-import { explainTooOld } from '../../cluster/peers/peer-generations.ts';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
+import { explainTooOld } from '../../cluster/peers/supported-releases.ts';
 import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 
