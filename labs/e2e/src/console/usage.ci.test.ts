@@ -134,7 +134,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
   it('shows each kind of feature with its own figures, and sorts them', async () => {
     await openUsage();
     // The demo's history differs with the weekday and the time at which it ends.
-    const { peak } = (await summary()).features!.find((row) => row.feature === 'tokens')!;
+    const { peak } = (await summary()).features.find((row) => row.feature === 'tokens')!;
     expect(await feature('fatigue')).toMatch(/Drop \d+.*The shortages occurred before the count was raised to 14/s);
     expect(await feature('flow')).toContain('Uses the token pool tokens');
     expect(await explained('vault')).toMatch(/25 owners, 8 idle.*3 people could not get a seat/s);

@@ -79,14 +79,14 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
 const denials = [{ feature: 'kept', code: 'RESERVED', cause: 'capacity', times: 3, users: 3 } as const];
 
 it.each(cases)('advises on a feature %s', (_, fields, expected, text) => {
-  const { advice } = advise(summaryWith({ features: [featureRow(fields)], denials })).features![0]!;
+  const { advice } = advise(summaryWith({ features: [featureRow(fields)], denials })).features[0]!;
   expect(`${advice?.action} ${advice?.recommended} ${advice?.reason}`).toBe(expected);
   expect(advice?.text).toContain(text);
 });
 
 function advised(name: string) {
   const [, fields] = cases.find(([one]) => one === name)!;
-  return advise(summaryWith({ features: [featureRow(fields)], denials })).features![0]!;
+  return advise(summaryWith({ features: [featureRow(fields)], denials })).features[0]!;
 }
 
 it.each([
