@@ -141,6 +141,7 @@ export class BreakingChanges {
     const checker = this.#checker;
     if (!isObject(old) || !isObject(now))
       return checker.isTypeAssignableTo(old, now) || (old.flags === now.flags && !old.isLiteral());
+    if (isCallable(old) !== isCallable(now)) return false;
     const nows = this.#publicMembers(now);
     return [...this.#publicMembers(old)].every(([name, member]) => {
       const [type, other] = [checker.getTypeOfSymbol(member), nows.get(name)];
@@ -180,7 +181,7 @@ export class BreakingChanges {
           .getSignaturesOfType(now, kind)
           .map((other) => this.#signature(signature, other, maker, path))
           .sort((one, other) => one.length - other.length);
-        return closest ?? `${path} can't be cancelled`;
+        return closest ?? `${path} can't be called`;
       }),
     );
   }
@@ -241,6 +242,8 @@ export class BreakingChanges {
 const variantsOf = (type: ts.Type): readonly ts.Type[] => (type.isUnion() ? type.types : [type]);
 
 const isObject = (type: ts.Type): boolean => (type.flags & (ts.TypeFlags.Object | ts.TypeFlags.Intersection)) !== 0;
+
+const isCallable = (type: ts.Type): boolean => type.getCallSignatures().length > 0;
 
 const isReference = (type: ts.Type): type is ts.TypeReference => 'target' in type && isObject(type);
 

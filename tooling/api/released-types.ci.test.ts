@@ -34,6 +34,28 @@ const accepted: readonly string[] = [
   '@lic/server-app.inSlices is missing',
   '@lic/sockets/node.countConnections is missing',
   '@lic/sockets/node.queueHandshakes is missing',
+  // The raw admin token.
+  '@lic/protocol.decodeClientMessage().token is missing',
+  '@lic/protocol.notice(code) lacks the variant "SECRET_SENT"',
+  // Backups and notes for unsupported releases.
+  'Ledger.snapshotFor is missing',
+  ...['Cause', 'Concern.cause', 'Shop.waiting().causes'].map(
+    (path) =>
+      `${path} lacks the variant { readonly code: "refusedByOldReleases"; } & Readonly<{ sentence: string; }> & { readonly features?: readonly string[] | undefined; }`,
+  ),
+  // Fields that only unsupported releases omit.
+  ...[
+    'ApiAccess.status().noticeDetails',
+    'IssuePlan.products',
+    'UsageReader.summary().features',
+    'UsageReader.summary().groups',
+    'UsageReader.summary().longHolds',
+    'UsageReader.summary().target',
+  ].flatMap((path) => [`${path} is required`, `${path} lacks the variant undefined`]),
+  'Figures.longHolds is required',
+  'Figures.target is required',
+  'UsageReader.estimate().pools.outcomes.servedPercent is required',
+  'UsageReader.estimate().pools.outcomes.short is required',
 ];
 
 test(`a program that follows the docs of ${previousRelease.version} still compiles`, async ({ skip }) => {
@@ -74,6 +96,12 @@ const changes: readonly (readonly [before: string, after: string, ...found: stri
   ["type H = 'a' | 'b'", "type H = 'a' | 'c'", 'H lacks the variant "b"'],
   ["type I = { t: 'a' } | { t: 'b' }", "type I = { t: 'a'; n: 1 } | { t: 'b' } | { t: 'c' }"],
   ["type J = { t: 'a'; n: 1 } | { t: 'b' }", "type J = { t: 'a' } | { t: 'b'; n: 1 }", 'J.n is missing'],
+  [
+    'type L = (() => { a: 1; b: 1 }) | { c: 1 }',
+    'type L = { c: 1 } | (() => {})',
+    'L().a is missing',
+    'L().b is missing',
+  ],
   [
     'abstract class K { abstract a(): void }; export const k = (_: K) => {}',
     'abstract class K { abstract a(): void; abstract b(): void; c() {} }; export const k = (_: K) => {}',

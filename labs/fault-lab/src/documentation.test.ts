@@ -26,7 +26,3 @@ it.each([
 ])('the fault lab refuses %j', (args, message) => {
   expect(() => parseOptions(args)).toThrow(message);
 });
-
-it('accepts the names of faults in version 0.1.0', () => {
-  expect(parseOptions(['--only', 'part,killDesk']).only).toEqual(['partition', 'killClients']);
-});

@@ -7,13 +7,6 @@ export interface Release {
   readonly ledgerVersion: number;
 }
 
-/** The only release whose programs must keep working. */
-export const previousRelease: Release = {
-  version: '1.1.0',
-  commit: 'a1e93e1ef18335fcadd8d2bc35fc6c0a39c52499',
-  ledgerVersion: 15,
-};
-
 /** The oldest first. */
 export const releases: readonly Release[] = [
   { version: '0.0.0', commit: '2bdd233df199728e985bf163e0c27d901dd33f25', ledgerVersion: 5 },
@@ -27,5 +20,8 @@ export const releases: readonly Release[] = [
   { version: '0.8.0', commit: '6a4e7c1c21366b5745d855674faaf82f3853713e', ledgerVersion: 13 },
   { version: '0.9.0', commit: 'c90dc8646d4ddadf959820d460594e7d56679d58', ledgerVersion: 14 },
   { version: '1.0.0', commit: 'a98d24ddabb185db0919ef133ec0250ba7f0c049', ledgerVersion: 15 },
-  previousRelease,
+  { version: '1.1.0', commit: 'a1e93e1ef18335fcadd8d2bc35fc6c0a39c52499', ledgerVersion: 15 },
 ];
+
+/** The only release whose programs must keep working. */
+export const previousRelease: Release = releases.at(-1)!;

@@ -29,7 +29,6 @@ it('loads few modules for a job that has an agent', () => {
     '@lic/runtime',
     '@lic/runtime/internal/async',
     '@lic/runtime/internal/files',
-    '@lic/runtime/internal/pem',
     '@lic/runtime/internal/running-process',
   ]);
 });

@@ -142,7 +142,11 @@ function shownAlone(first: Partial<ServerInReport>, ...notices: readonly Notice[
   const noticeDetails = withServerNotices({ quorum: false, servers }, notices);
   return shownFor(servers, { quorum: false, noticeDetails }).split('\n\n')[0]!;
 }
-const waiting = { state: 'forming', trouble: "s2 and s3 can't be reached. All servers must be up to form.", troubleCause: { code: 'FORMING' } } as const;
+const waiting = {
+  state: 'forming',
+  trouble: "s2 and s3 can't be reached. All servers must be up to form.",
+  troubleCause: { code: 'FORMING' },
+} as const;
 
 it('prints one line while a new triad waits for its servers, and the notices that waiting does not end', () => {
   expect(shownAlone(waiting)).toBe('Forming: Waiting for s2 and s3. Start those servers, or check the firewall.');

@@ -14,7 +14,7 @@ export const coverageBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: 'packages/client/src/logic/grants/license-fetches.ts',
-        find: '!putNamedFirst(link, message) || this.#mayBeOutdated(link, message)',
+        find: 'isGranting(message) && !putNamedFirst(link, message)',
         replace: 'false',
       },
     ],
