@@ -11,7 +11,7 @@ type Parsers = Record<'parseLicense' | 'decodeServerMessage', (text: string) => 
 async function parsersWith(plugins: Plugin[]): Promise<Parsers> {
   const { outputFiles } = await build({
     stdin: {
-      contents: `export { parseLicense } from '@lic/core'; export { decodeServerMessage } from '@lic/protocol';`,
+      contents: `export { parseLicense } from '@lic/core'; export { decodeServerMessage } from '@lic/protocol/internal';`,
       resolveDir: join(root, 'packages/client'),
     },
     conditions: ['@lic/source'],

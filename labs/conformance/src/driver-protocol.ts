@@ -107,7 +107,7 @@ const activationSchema = z.object({
   paidUntilMs: optional(z.number()),
   fileEndsAtMs: optional(z.number()),
   isRunningOut: z.boolean(),
-  // A client may leave the field out for a desktop, as JavaScript and all releases up to 0.6.0 do.
+  // A client may leave the field out for a desktop, as the one for JavaScript does.
   isHosted: optional(z.boolean()).transform((isHosted) => isHosted === true),
   problem: optional(z.string()),
 });

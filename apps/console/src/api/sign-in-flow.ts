@@ -1,3 +1,4 @@
+import { encodeBase64url } from '@lic/core/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
 import * as z from 'zod/mini';
 import { Endpoint, type Fetch } from './endpoint.ts';
@@ -12,13 +13,6 @@ interface Home {
   readonly fetch: Fetch;
 }
 
-function base64url(bytes: Uint8Array): string {
-  return btoa(String.fromCharCode(...bytes))
-    .replaceAll('+', '-')
-    .replaceAll('/', '_')
-    .replaceAll('=', '');
-}
-
 /**
  * Starts the authorization code flow with PKCE, and resolves to the provider's page. The server talks to the provider,
  * so the page needs no OpenID Connect library and never sees a token.
@@ -27,10 +21,10 @@ export async function startFlow(
   { home, fetch }: Home,
   random: Runtime['random'],
 ): Promise<{ readonly url: string; readonly pending: PendingSignIn }> {
-  const randomText = (): string => base64url(random(32));
+  const randomText = (): string => encodeBase64url(random(32));
   const pending = { secret: randomText(), state: randomText(), verifier: randomText() };
   const digest = await crypto.subtle.digest('SHA-256', new TextEncoder().encode(pending.verifier));
-  const redirect = { uri: home, state: pending.state, challenge: base64url(new Uint8Array(digest)) };
+  const redirect = { uri: home, state: pending.state, challenge: encodeBase64url(new Uint8Array(digest)) };
   const { result } = await new Endpoint(fetch, home, pending.secret).admin({ verb: 'signInStart', redirect });
   return { url: result.url, pending };
 }

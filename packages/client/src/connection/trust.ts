@@ -1,4 +1,5 @@
 import { ed25519Scheme, type VendorKeys, verifyLicenses } from '@lic/core';
+import { decodeBase64url } from '@lic/core/internal';
 import { errorMessage, isLicError, type RemoteEnd } from '@lic/interfaces';
 import type { WelcomeMessage } from '@lic/protocol';
 import { welcomeText } from '@lic/protocol/internal';
@@ -115,7 +116,7 @@ const plainAddress = /^(?:tcp|ws):/;
 async function checkSignature(welcome: WelcomeMessage, raw: object, nonce: string): Promise<void> {
   if (welcome.nonce !== nonce) throw distrust(welcome, 'it answered with the nonce of another connection');
   const message = new TextEncoder().encode(welcomeText(raw));
-  const signature = fromBase64url(welcome.signature);
+  const signature = decodeBase64url(welcome.signature) ?? new Uint8Array(0);
   const isValid = await ed25519Scheme.verify(welcome.server.key, message, signature).catch((cause: unknown) => {
     throw unverifiable(welcome, cause);
   });
@@ -136,12 +137,4 @@ function distrust(welcome: WelcomeMessage, why: string, cause?: unknown): Client
     { server: welcome.server.name, key: welcome.server.key, vendor: claimedVendor(welcome.license) },
     cause,
   );
-}
-
-function fromBase64url(text: string): Uint8Array {
-  try {
-    return Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) => char.charCodeAt(0));
-  } catch {
-    return new Uint8Array(0);
-  }
 }

@@ -47,7 +47,7 @@ describe('misuse from JavaScript', async () => {
   });
 });
 
-test('a misspelt event is logged, and stops no product that was written for version 0.1.0', async () => {
+test('a misspelt event is logged, and does not stop the product', async () => {
   const { options, run } = await servedProduct();
   const warn = vi.fn();
   const client = createClient({ ...options, logger: { debug() {}, info() {}, warn, error() {} } });

@@ -35,7 +35,7 @@ it('has the count of the next period during a gap, and not the sum of all period
   expect(describePool(row, nowMs)).toBe('no seats until 2027-01-31, then 5 permanently');
 });
 
-it('is described from its dates if an older server reports it', () => {
+it('is described from its dates if its row has no timeline', () => {
   const dates = { startsAt: '2027-02-01', expiresAt: '2027-03-01', graceUntil: '2027-03-03' };
   expect(describePool({ ...rowOf(10, null, [{}]), ...dates }, nowMs)).toBe(
     'no seats until 2027-01-31, then 10 until 2027-02-28, then 10 in grace until 2027-03-02',
