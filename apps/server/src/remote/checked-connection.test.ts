@@ -5,6 +5,7 @@ import { answerAt } from '../site/by-key/replacement/survey.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
 import { olderServer, reportOfOlderRelease } from '../testing/older-server.ts';
 import { lic } from '../testing/printed.ts';
+import { tamperingRelay } from '../testing/tampering-relay.ts';
 import { connect } from './requests.ts';
 import { transportsWith } from './server-list.ts';
 
@@ -74,6 +75,16 @@ it('passes over a server that is too old if another one can serve the command', 
 it('does not take a server that is too old for one that is busy', async () => {
   await using server = await olderServer(triad, { report: reportOfOlderRelease });
   await expect(answerAt(server.address)).rejects.toMatchObject({ code: 'SERVER_TOO_OLD' });
+});
+
+it('believes a welcome that shows a supported release, whatever version the program of the server gives itself', async () => {
+  await using server = await tamperingRelay(triad.addresses[0]!, {
+    statusAnswer(client, message) {
+      const answer = message as typeof message & { readonly report: StatusReport };
+      client.send(JSON.stringify({ ...answer, report: reportOfOlderRelease(answer.report) }));
+    },
+  });
+  expect(await lic('status', ...at(server.address))).toMatchObject({ code: 0 });
 });
 
 it('checks the release of a supported server only once', async () => {

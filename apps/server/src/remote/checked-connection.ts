@@ -26,8 +26,10 @@ export class CheckedConnection implements ServerConnection {
   }
 
   async status(options?: { readonly token?: string }): Promise<StatusReport> {
-    const { bootId, server } = this.welcome;
+    const { adminRevision, bootId, server } = this.welcome;
     const report = await this.#connection.status(options);
+    // Such a server has no link to an older leader, so the report is never that leader's.
+    if (adminRevision !== undefined) return report;
     if (isFromOlderRelease(report, server.name)) {
       supportedBoots.delete(bootId);
       throw olderReleaseError(report, server.name, this.#route);

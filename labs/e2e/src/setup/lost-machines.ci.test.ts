@@ -242,10 +242,13 @@ it('does not start a restored server beside an old one that has come back', { ti
   expect(await ask(1, 'backup', site.at('backup.gz'), ...secret(1))).toMatchObject({ code: 0 });
   await dead?.stop('SIGKILL');
   const line = [...setupLine(4, [4, 2, 3]), '--backup', site.at('backup.gz')];
-  const first = start(...line);
-  await first.line(withVendor);
+  const request = start(...line);
+  await request.line(withVendor);
+  // A running command could report the other two as lost, and the vendor would then wait for their replacements.
+  await request.stop('SIGINT');
   for (const one of old) await one.stop('SIGKILL');
   await accept();
+  const first = start(...line);
   await first.line(ready);
   await first.stop('SIGKILL');
   // The record is put back to its state before the command finished, as after an interruption.
