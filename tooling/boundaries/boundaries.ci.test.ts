@@ -14,7 +14,7 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
     'browser-packages-without-node',
   ],
   'packages/shared/overload/src/index.ts': ['export {};'],
-  'packages/interfaces/src/queue.ts': ["import '@lic/overload';", 'contracts-import-nothing'],
+  'packages/interfaces/src/queue.ts': ["import '@lic/overload';", 'contracts-import-nothing', 'interfaces-imports'],
   'packages/core/src/index.ts': ["import '@lic/interfaces';"],
   'packages/core/src/talks.ts': ["import '@lic/protocol';", 'core-imports'],
   'packages/core/src/reads.ts': ["import 'node:fs';", 'browser-packages-without-node'],

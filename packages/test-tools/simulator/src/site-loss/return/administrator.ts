@@ -3,7 +3,7 @@ import { Violation } from '../../checks/violation.ts';
 import type { ClusterServer } from '../../cluster/cluster-server.ts';
 import { instanceOf, type Stage } from '../stage.ts';
 import type { Commands } from './commands.ts';
-import { type Advised, firstOfEach, isInSync, stepText } from './read-advice.ts';
+import { type Advised, firstSteps, isInSync, stepText } from './read-advice.ts';
 import type { Sites } from './sites.ts';
 
 export interface AdministratorParts extends Stage {
@@ -99,7 +99,7 @@ export class Administrator {
   async #read(asked: ClusterServer): Promise<readonly Advised[]> {
     const { cluster, sites, trace, reached } = this.#parts;
     const report = await cluster.status(asked);
-    const steps = firstOfEach(report.nextSteps ?? []);
+    const steps = firstSteps(report);
     const text = report.nextSteps?.map(({ text }) => text).join(' ') ?? steps.map(stepText).join(', or ');
     trace.add('administrator', `${asked.name} advises: ${text || 'nothing'}`);
     if (this.#isLeftBehind(asked) && sites.stopped.length > 0) reached('advice from a lone old server');
