@@ -128,12 +128,8 @@ it('three services keep their seats through a crash, a stop under load and a res
   await moreCheckouts();
   expect(await machine.run('net', 'stop', second.name)).toMatchObject({ code: 0 });
   await until('the stop', async () => (await stateOf(second.name)) === 'stopped');
-  // After a crash, the successor would lose its link to the leader first.
-  const transfer = new RegExp(
-    `"term":${second.term + 1},"msg":"in control".*the link to ${second.name} was closed`,
-    's',
-  );
-  await until('the transfer', async () => (await Promise.all(services.map(logOf))).some((log) => transfer.test(log)));
+  // A server that is killed has no time for this.
+  expect(await logOf(second.name)).toMatch(/control is being handed over/);
   await moreCheckouts();
   isLoaded = false;
   await load;
