@@ -8,7 +8,7 @@ export interface LedgerVersionRange {
  * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
  * versions).
  */
-export const ledgerVersions = { min: 1, max: 15, current: 15 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 16, current: 16 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
@@ -89,6 +89,18 @@ export const ownSeatBorrowsVersion = 15;
  */
 export const usableSeatsVersion = 15;
 
+/** License time may step and be reset, and the usage record has the time that really passed. Adds `clock` and `resetTime`. */
+export const timeStepsVersion = 16;
+
+/** An instance yields until a command ends that, and then waits as after a recovery. */
+export const lastingYieldVersion = 16;
+
+/** The usage record says which request a consumption or a refund belongs to. */
+export const recordedRequestsVersion = 16;
+
+/** User names are compared without case, unless the policy says `ignoreCase: false`. */
+export const foldedNamesVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 
@@ -97,7 +109,10 @@ export function knowsVersion({ min, max }: LedgerVersionRange, version: number):
 }
 
 /** The releases that servers can be rolled back to, oldest first, each with the newest ledger version that it knows. */
-const rollbackReleases = [{ release: '1.1.0', versionMax: 15 }] as const;
+const rollbackReleases = [
+  { release: '1.1.0', versionMax: 15 },
+  { release: '2.0.0', versionMax: 16 },
+] as const;
 
 /**
  * The oldest release of lic that servers can be rolled back to while a ledger version is active. Undefined for 0, the
