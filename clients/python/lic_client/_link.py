@@ -10,7 +10,7 @@ from ._addresses import Address
 from ._encoding import Message, given
 from ._issuer import Issuer
 from ._lease import Clock
-from ._messages import PROTOCOL, parse_message
+from ._messages import PROTOCOL, is_receipt, parse_message
 from ._processes import has_process_ended
 from ._trust import Trust
 from ._version import __version__
@@ -149,11 +149,11 @@ class Link:
         """Messages can be sent from here on. A connection without TLS has no certificate."""
         self._certificate_sha256 = certificate_sha256
         hello = {"t": "hello", "protocol": {"min": PROTOCOL, "max": PROTOCOL}, "agent": f"lic-python {__version__}"}
-        known, prove = self._dialler.trust.license_hash, self._dialler.prove
+        trust, prove = self._dialler.trust, self._dialler.prove
         access = prove(self._nonce, certificate_sha256) if prove and certificate_sha256 else None
         process = self._dialler.own_process()
         self._has_named_process = process is not None
-        optional = given(licenseHash=known, access=access, process=process)
+        optional = given(licenseHash=trust.license_hash, receipt=trust.receipt, access=access, process=process)
         self.send({**hello, "nonce": self._nonce, "relay": True, "patient": True, **optional})
 
     def receive(self, payload: bytes) -> None:
@@ -169,6 +169,8 @@ class Link:
             # The question is not passed on, since it answers no request.
             self._check_processes(message)
             return
+        elif is_receipt(message.get("receipt")):
+            self._dialler.trust.receipt = message["receipt"]
         self._on_message(self, message)
 
     def _check_processes(self, question: Message) -> None:

@@ -14,6 +14,8 @@ Check = Callable[[object], bool]
 PROTOCOL = 3
 # The largest whole number that JSON carries exactly.
 NUMBER_MAX = 2**53
+# Servers refuse a hello with a longer receipt.
+RECEIPT_CHARS_MAX = 512
 
 
 def parse_message(payload: bytes) -> Message:
@@ -22,6 +24,10 @@ def parse_message(payload: bytes) -> Message:
     if not _ANY(message) or not _BY_TYPE.get(message["t"], _ANY)(message):
         raise ValueError("a message is malformed")
     return message
+
+
+def is_receipt(value: object) -> bool:
+    return isinstance(value, str) and len(value) <= RECEIPT_CHARS_MAX
 
 
 def is_borrow_token(value: object) -> bool:

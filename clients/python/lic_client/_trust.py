@@ -44,6 +44,8 @@ class Trust:
         self._revoked_ids = _listed("revoked_licenses", revoked_licenses, _LICENSE_ID, "license ids")
         self._revoked_keys = _listed("revoked_server_keys", revoked_server_keys, _SERVER_KEY, "keys (ed25519:...)")
         self._verified: dict[str, License] = {}
+        # The newest receipt of a trusted server. Each hello repeats it, so that servers notice if they have lost data.
+        self.receipt: str | None = None
 
     @property
     def license_hash(self) -> str | None:

@@ -17,7 +17,7 @@ SLOW: Message = {"returnOverMs": 600_000, "spreadOverMs": 1_800_000}
 
 @mock.patch("lic_client._crowd.random_fraction", lambda: 1)
 class LongestDelays(unittest.TestCase):
-    def hold(self, **announced: int) -> Player:
+    def hold(self, **announced: object) -> Player:
         """Returns when the first heartbeat of a seat with a lease of 60 s has got an answer with these fields."""
         file = json.loads((SCENARIOS / "sessions.json").read_text("utf-8"))
         cleanups = ExitStack()
@@ -31,7 +31,7 @@ class LongestDelays(unittest.TestCase):
         self.beat(**announced)
         return player
 
-    def beat(self, **announced: int) -> None:
+    def beat(self, **announced: object) -> None:
         answer = {"t": "heartbeatAnswer", "number": "$it.number", "leaseMs": 60_000, "ending": [], **announced}
         self.player.do_answer(1, "heartbeat", answer)
         self.player.do_expect({"t": "heartbeat"}, 15_100)
@@ -63,6 +63,13 @@ class LongestDelays(unittest.TestCase):
         self.beat()
         self.lose_server()
         player.do_expect({"t": "dial"}, 0)
+
+    def test_the_hello_repeats_the_newest_valid_receipt(self) -> None:
+        player = self.hold(receipt="older")
+        for receipt in ("newest", "x" * 513, 7):
+            self.beat(receipt=receipt)
+        player.do_reset(1)
+        player.do_expect({"t": "hello", "receipt": "newest"}, 1000)
 
     def test_heartbeats_keep_an_extension_in_reserve(self) -> None:
         self.hold(leaseExtensionMs=120_000)
