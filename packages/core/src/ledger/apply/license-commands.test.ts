@@ -143,12 +143,16 @@ describe('install', () => {
 });
 
 describe('install with another server', () => {
-  it('replaces one server, and clears the drain of the removed one', () => {
-    const license = (keys: readonly string[]) => ({ servers: keys.map((key, at) => server(at, key)) });
-    const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
+  const license = (keys: readonly string[]) => ({ servers: keys.map((key, at) => server(at, key)) });
+  const [fourth, fifth] = ['D', 'E'].map((letter) => `ed25519:${letter.repeat(42)}A`) as [string, string];
+
+  it.for([
+    { ledgerVersion: 15, heirs: [] },
+    { ledgerVersion: 16, heirs: [fourth] },
+  ])('replaces one server, and from version 16 on passes its drain on: $ledgerVersion', ({ ledgerVersion, heirs }) => {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 1 }], { ledgerVersion });
     const [first, second, third] = serverKeys;
     fixture.run({ kind: 'drain', server: third, on: true });
-    const [fourth, fifth] = ['D', 'E'].map((letter) => `ed25519:${letter.repeat(42)}A`) as [string, string];
     expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, fifth])).reply).toMatchObject({
       code: 'ONE_SERVER_AT_A_TIME',
     });
@@ -156,6 +160,18 @@ describe('install with another server', () => {
     expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, second])).reply).toEqual({
       kind: 'ok',
     });
+    expect(fixture.ledger.summary().drained).toEqual(heirs);
+  });
+
+  it('drains no server that replaces an undrained one, or is one of several new ones', () => {
+    const features = [{ name: 'compare', count: 1 }];
+    const [first, , third] = serverKeys;
+    const fixture = new LedgerFixture(features);
+    fixture.run({ kind: 'drain', server: third, on: true });
+    install(fixture, features, license([first, fourth, third]));
+    expect(fixture.ledger.summary().drained).toEqual([third]);
+    const text = licenseText(features, license([first, fifth, serverKeys[1]]));
+    fixture.run({ kind: 'install', license: text, licenseHash: otherHash, anyServers: true });
     expect(fixture.ledger.summary().drained).toEqual([]);
   });
 });

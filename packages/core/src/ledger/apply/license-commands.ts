@@ -5,6 +5,7 @@ import type { InitializeCommand, InstallCommand } from '../commands/commands.ts'
 import {
   formerLicensesVersion,
   frozenWaitVersion,
+  inheritedDrainVersion,
   knowsVersion,
   movedSeatsVersion,
   recoverVersion,
@@ -22,7 +23,7 @@ import { versionNeededBy } from '../terms/required-ledger-version.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
 import { rejectUnknownVersion } from './raise-version-command.ts';
-import { applyEnableCheckouts } from './triad-commands.ts';
+import { applyDrain, applyEnableCheckouts } from './triad-commands.ts';
 
 /**
  * Applies the first log entry, which sets the license, the settings, the ledger version and license time.
@@ -67,12 +68,8 @@ export function applyInstall(state: LedgerState, command: InstallCommand): Ledge
     state.formerLicenseHashes = [...state.formerLicenseHashes, state.licenseHash].slice(
       -ledgerLimits.formerLicensesMax,
     );
+  const servers = serverChanges(state.license!, license);
   state.setLicense(set, command);
-  if (state.version >= recoverVersion) {
-    for (const key of state.drained) {
-      if (!license.servers.some((server) => server.key === key)) state.drained.delete(key);
-    }
-  }
   const before = new Set(state.licensed);
   fitPools(state, license, state.settings!);
   if (state.version >= movedSeatsVersion) {
@@ -82,7 +79,17 @@ export function applyInstall(state: LedgerState, command: InstallCommand): Ledge
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });
   noteSuperseded(state);
+  if (state.version >= recoverVersion) moveDrains(state, servers);
   return ok;
+}
+
+/** Forgets the drains of removed servers. If one server replaces another, such as a witness, it takes over the drain. */
+function moveDrains(state: LedgerState, { added, removed }: ServerChanges): void {
+  const isExchange = added.length === 1 && removed.length === 1 && state.version >= inheritedDrainVersion;
+  if (isExchange && state.drained.has(removed[0]!)) applyDrain(state, { server: added[0]!, on: true });
+  for (const key of state.drained) {
+    if (!state.license!.servers.some((server) => server.key === key)) state.drained.delete(key);
+  }
 }
 
 /** The licenses that a reload would put into force, or the reason for its rejection. */

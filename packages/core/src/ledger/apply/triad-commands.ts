@@ -58,7 +58,7 @@ export function applyYield(state: LedgerState, { on }: YieldCommand): LedgerRepl
   return ok;
 }
 
-export function applyDrain(state: LedgerState, { server, on }: DrainCommand): LedgerReply {
+export function applyDrain(state: LedgerState, { server, on }: Pick<DrainCommand, 'server' | 'on'>): LedgerReply {
   if (!state.license!.servers.some(({ key }) => key === server))
     return rejected('UNKNOWN_SERVER', `The license in force names no server with the key ${server}.`);
   if (state.drained.has(server) === on) return ok;

@@ -101,6 +101,9 @@ export const recordedRequestsVersion = 16;
 /** User names are compared without case, unless the policy says `ignoreCase: false`. */
 export const foldedNamesVersion = 16;
 
+/** The server that replaces a drained server is drained too. */
+export const inheritedDrainVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 
