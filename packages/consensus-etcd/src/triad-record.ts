@@ -23,7 +23,7 @@ export async function joinTriad(settings: EtcdSettings, join: SharedJoin): Promi
   const key = keysOf(settings.namespace).triad;
   const transaction = {
     compare: [createdAt(key, 0)],
-    success: [put(key, Buffer.concat([Buffer.of(formatVersion), proposal])), read(key)],
+    success: [put(key, storedRecord(proposal)), read(key)],
     failure: [read(key)],
   };
   try {
@@ -54,6 +54,11 @@ function isPermanent({ remedy }: EtcdRefusal, { user }: EtcdSettings): boolean {
 
 function denial({ message }: EtcdRefusal, { namespace }: EtcdSettings): string {
   return `etcd denied access to this server: ${message}. Its user must be able to read and write "${namespace}/".`;
+}
+
+/** The value of the triad's key. */
+export function storedRecord(record: Uint8Array): Buffer {
+  return Buffer.concat([Buffer.of(formatVersion), record]);
 }
 
 /** The record under the triad's key. Throws `CONSENSUS_REFUSED` if the namespace has another format. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type ConfiguredMember, errorMessage, LicError, type StateMachine } from '@lic/interfaces';
 import type { Gateway } from '../gateway/gateway.ts';
-import { createdAt, put, read, remove, transact } from '../gateway/transaction.ts';
+import { createdAt, type Operation, put, read, remove, transact } from '../gateway/transaction.ts';
 import { firstIndexIn, type Keys } from '../keys.ts';
 
 /** Size of one chunk in bytes: far below etcd's limit for a request, so that appends are not delayed. */
@@ -109,19 +109,8 @@ export async function writeSnapshot(place: SnapshotPlace, write: SnapshotWrite):
     if (!outcome.succeeded) throw new LicError('NOT_IN_CONTROL', `Term ${term} is over.`, { retryable: true });
     return outcome;
   };
-  const hash = createHash('sha256');
-  let chunks = 0;
-  let bytes = 0;
-  for await (const chunk of inPieces(state)) {
-    hash.update(chunk);
-    await guarded([put(keys.chunk(name, chunks), chunk)]);
-    chunks += 1;
-    bytes += chunk.length;
-  }
-  const record: SnapshotRecord = { index, batch, members, name, chunks, bytes, sha256: hash.digest('hex') };
-  const all = keys.chunks();
-  const own = keys.chunks(name);
-  await guarded([put(keys.snapshot, JSON.stringify(record)), remove(all.from, own.from), remove(own.end, all.end)]);
+  const written = await writeChunks(keys, name, state, guarded);
+  await guarded(makeNewest(keys, { index, batch, members, ...written }));
   // The batch with the first entry to keep stays, and all after it.
   const kept = Math.min(Math.max(index - keepEntries, 0) + 1, batch);
   const { reads } = await guarded([
@@ -129,7 +118,33 @@ export async function writeSnapshot(place: SnapshotPlace, write: SnapshotWrite):
   ]);
   const boundary = reads[0]?.found[0];
   if (boundary !== undefined) await guarded([remove(keys.log.from, keys.batch(firstIndexIn(boundary.key)))]);
-  return bytes;
+  return written.bytes;
+}
+
+/** Writes a state under `name`, one chunk in each call of `write`. */
+export async function writeChunks(
+  keys: Keys,
+  name: string,
+  state: AsyncIterable<Uint8Array>,
+  write: (operations: readonly Operation[]) => Promise<unknown>,
+): Promise<Pick<SnapshotRecord, 'name' | 'chunks' | 'bytes' | 'sha256'>> {
+  const hash = createHash('sha256');
+  let chunks = 0;
+  let bytes = 0;
+  for await (const chunk of inPieces(state)) {
+    hash.update(chunk);
+    await write([put(keys.chunk(name, chunks), chunk)]);
+    chunks += 1;
+    bytes += chunk.length;
+  }
+  return { name, chunks, bytes, sha256: hash.digest('hex') };
+}
+
+/** The operations that make a snapshot the newest, and delete the chunks of all others. */
+export function makeNewest(keys: Keys, record: SnapshotRecord): readonly Operation[] {
+  const all = keys.chunks();
+  const own = keys.chunks(record.name);
+  return [put(keys.snapshot, JSON.stringify(record)), remove(all.from, own.from), remove(own.end, all.end)];
 }
 
 /** Joins small chunks. */
