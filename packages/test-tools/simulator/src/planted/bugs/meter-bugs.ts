@@ -34,8 +34,8 @@ export const meterBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${ledger}/apply/license-commands.ts`,
-        find: '  state.setLicense(set, command);\n  if (state.version',
-        replace: '  state.setLicense(set, command);\n  state.metersByKey.clear();\n  if (state.version',
+        find: '  state.setLicense(set, command);\n  const before',
+        replace: '  state.setLicense(set, command);\n  state.metersByKey.clear();\n  const before',
       },
     ],
   },
