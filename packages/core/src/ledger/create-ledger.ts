@@ -41,6 +41,7 @@ import { viewOverReserved, viewReserved } from './queries/reserved-seats.ts';
 import { seatsAtEnd } from './queries/seats-at-end.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
+import { previewTimeReset, viewTimeSteps } from './queries/time-views.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
 import { readSnapshot } from './snapshot/snapshot-reader.ts';
 import { type PendingSnapshot, writeSnapshot } from './snapshot/snapshot-writer.ts';
@@ -152,6 +153,7 @@ export function createLedger(
     hash: () => state.hash(),
     summary: () => ({
       licenseTimeMs: state.timeMs,
+      timeSteps: viewTimeSteps(state),
       licenseHash: state.license === null ? null : state.licenseHash,
       settings: state.settings,
       isOpen: state.isOpen,
@@ -163,6 +165,7 @@ export function createLedger(
       grants: state.grants.size + state.lingers.size + state.borrows.size,
       queued: state.queuedCheckouts.size,
     }),
+    previewTimeReset: (request) => previewTimeReset(state, request),
     replyWithoutEffect: (command) => replyWithoutEffect(state, command),
     usage() {
       const { records, hash, unsigned, unsignedSinceMs } = state.usage;

@@ -3,11 +3,12 @@ import type { License } from '../license/license.ts';
 import type { Asker, PolicyDocument } from '../policy/document.ts';
 import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
-import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
+import type { InstallCommand, LedgerCommand, LedgerSettings, ResetTimeCommand } from './commands/commands.ts';
 import type { Denial } from './contract/denial.ts';
 import type { DenialCode } from './contract/denial-codes.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import type { LedgerReply, LedgerResult } from './contract/replies.ts';
+import type { TimeResetPreview, TimeStepsView } from './contract/time-views.ts';
 import type {
   Acknowledgement,
   Administrator,
@@ -41,6 +42,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
    * Undefined: the command may have an effect and must go through the log.
    */
   replyWithoutEffect(command: LedgerCommand): LedgerReply | undefined;
+  /** What `resetTime` would do as of the last command. Null if it would be rejected. O(borrows that steps ended). */
+  previewTimeReset(request: Pick<ResetTimeCommand, 'toMs' | 'isUndo' | 'isHosted'>): TimeResetPreview | null;
   /** The head of the usage record. */
   usage(): UsageHead;
   /**
@@ -182,6 +185,7 @@ export interface DirectoryViews {
 /** The state as a whole, for status and for the server's own decisions. */
 export interface LedgerSummary {
   readonly licenseTimeMs: number;
+  readonly timeSteps: TimeStepsView;
   readonly licenseHash: string | null;
   readonly settings: LedgerSettings | null;
   /** Whether checkouts are open (guarantee M1 Forming and M5 Recovery). */

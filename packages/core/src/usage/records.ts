@@ -2,6 +2,7 @@ import type { AdminRole } from '../ledger/contract/admin-roles.ts';
 import type { DeniedRequest } from '../ledger/contract/denial.ts';
 import type { DenialCode } from '../ledger/contract/denial-codes.ts';
 import type { EndReason } from '../ledger/contract/end-reasons.ts';
+import type { ClockStep } from '../ledger/contract/time-views.ts';
 import type { SeatsTaken } from '../ledger/contract/views.ts';
 
 /** The seats of a grant or borrow. The fields have the same names as in `lic status --json`. */
@@ -135,6 +136,13 @@ export type UsageRecord =
     }
   /** An administrator took a seat from its named user, or a reload moved the seat to another version. */
   | { readonly kind: 'seatFreed'; readonly feature: string; readonly version: string; readonly user: string }
+  /**
+   * License time went from `from` to this record's time, while servers ran for `ranMs`. Between all other records, real
+   * time is the difference of their times. `step`: the servers followed a step of their clocks.
+   */
+  | { readonly kind: 'clock'; readonly from: string; readonly ranMs: number; readonly step?: ClockStep }
+  /** License time was set back from `from`. The records from number `step` up to this one have a wrong time. */
+  | { readonly kind: 'timeReset'; readonly from: string; readonly step: number }
   /** Checkouts were opened. */
   | { readonly kind: 'opened' }
   /** An operator has recovered the triad. Checkouts are closed, and entries that only other servers had may be lost. */

@@ -32,6 +32,8 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   members: { group: 1, text: 1 },
   membersDropped: { group: 1 },
   opened: {},
+  clock: { from: 1, ranMs: 1, step: 1 },
+  timeReset: { from: 1, step: 1 },
   granted: { ...seats, place: 1, share: 1, overdraft: 1, inGrace: 1, booked: 1, fromBooking: 1, project: 1 },
   booked: seats,
   denied: { code: 1, ...asked, times: 1 },

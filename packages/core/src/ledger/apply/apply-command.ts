@@ -11,6 +11,7 @@ import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { advanceTime } from '../terms/license-time.ts';
+import { finalizeSteps, followClock } from '../terms/time-steps.ts';
 import { applyAct, applyAdmin } from './administrator-commands.ts';
 import { applyDisconnect, applyReclaim, applyRevoke, applySettle } from './ending-commands.ts';
 import { applyInitialize, applyInstall } from './license-commands.ts';
@@ -21,6 +22,7 @@ import { applyUserAdd, applyUserRemove, applyUserRequire } from './personal-key-
 import { applyPolicy } from './policy-command.ts';
 import { applyRaiseVersion } from './raise-version-command.ts';
 import { usageRecordOf } from './recorded-events.ts';
+import { applyResetTime } from './reset-time-command.ts';
 import { applyResume } from './resume-command.ts';
 import { applyRequest } from './session-requests.ts';
 import { applySign } from './sign-command.ts';
@@ -59,6 +61,8 @@ function linesOf(state: LedgerState, events: readonly LedgerEvent[]): readonly A
 
 function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind: 'open' }>): LedgerReply {
   if (state.license === null) return notFormed;
+  if (command.kind === 'clock') followClock(state, command);
+  if (command.kind === 'acceptTime') finalizeSteps(state);
   advanceTime(state, command.at);
   const tooEarly = rejectTooEarly(command, state.version);
   if (tooEarly !== undefined) return tooEarly;
@@ -127,11 +131,14 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyExtendLeases(state, command);
     case 'sign':
       return applySign(state, command);
+    case 'resetTime':
+      return applyResetTime(state, command);
     case 'incident':
       state.events.push({ kind: 'incident', code: command.code, text: command.text });
       return ok;
     // These commands only advance license time, which was done above.
     case 'tick':
+    case 'clock':
     case 'acceptTime':
       return ok;
   }

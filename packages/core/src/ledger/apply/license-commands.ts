@@ -10,18 +10,19 @@ import {
   movedSeatsVersion,
   recoverVersion,
   termsVersion,
+  timeStepsVersion,
 } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState, LicenseSet } from '../state/ledger-state.ts';
 import { beginWait } from '../terms/begin-wait.ts';
 import { fitPools } from '../terms/fit-pools.ts';
-import { advanceTime } from '../terms/license-time.ts';
 import { moveOwners } from '../terms/move-owners.ts';
 import { moveSeats } from '../terms/move-seats.ts';
 import { versionNeededBy } from '../terms/required-ledger-version.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
+import { beginSteps } from '../terms/time-steps.ts';
 import { rejectUnknownVersion } from './raise-version-command.ts';
 import { applyDrain, applyEnableCheckouts } from './triad-commands.ts';
 
@@ -42,9 +43,10 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   const hasMargin = borrowMarginMs !== undefined && command.ledgerVersion >= termsVersion;
   state.settings = hasMargin ? { ...settings, borrowMarginMs } : settings;
   state.version = command.ledgerVersion;
-  advanceTime(state, command.at);
+  state.timeMs = Math.floor(command.at);
   state.formedAtMs = state.timeMs;
   state.setLicense(read, command);
+  if (state.version >= timeStepsVersion) beginSteps(state);
   fitPools(state, license, state.settings);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'licenseInstalled', licenseHash: command.licenseHash });

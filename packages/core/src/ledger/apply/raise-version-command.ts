@@ -7,6 +7,7 @@ import {
   nameMatchingVersion,
   supersededVersion,
   termsVersion,
+  timeStepsVersion,
   usableSeatsVersion,
 } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -15,6 +16,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import { singleWait } from '../terms/begin-wait.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
+import { beginSteps } from '../terms/time-steps.ts';
 import { recounting } from './members-command.ts';
 
 /** Adapts the existing state to the rules of a ledger version, when a raise reaches or passes that version. */
@@ -33,6 +35,7 @@ const upgradeSteps: readonly UpgradeStep[] = [
   { version: frozenWaitVersion, run: freezeWait },
   { version: supersededVersion, run: noteSuperseded },
   { version: termsVersion, run: beginUsageRecord },
+  { version: timeStepsVersion, run: beginSteps },
 ];
 
 /** Activates a newer ledger version, which may be several versions ahead. */

@@ -98,6 +98,8 @@ const recordOf: Recording = {
   policyChanged: (_event, { policyText }) => ({ kind: 'policy', text: policyText }),
   members: (event) => ({ kind: 'members', group: event.group, text: formatMemberChanges(event) }),
   membersDropped: ({ kind, group }) => ({ kind, group }),
+  clock: ({ kind, fromMs, ranMs, step }) => ({ kind, from: instant(fromMs), ranMs, ...(step && { step }) }),
+  timeReset: ({ kind, fromMs, step }) => ({ kind, from: instant(fromMs), step }),
   opened: ({ kind }) => ({ kind }),
   // The record marks the beginning and the end of the wait.
   waited: () => undefined,

@@ -87,4 +87,6 @@ export type SignInCommand = CommandOf<'signIn'>;
 export type SignOutCommand = CommandOf<'signOut'>;
 export type NoticeCommand = CommandOf<'notice'>;
 export type ExtendLeasesCommand = CommandOf<'extendLeases'>;
+export type ClockCommand = CommandOf<'clock'>;
+export type ResetTimeCommand = CommandOf<'resetTime'>;
 export type YieldCommand = CommandOf<'yield'>;

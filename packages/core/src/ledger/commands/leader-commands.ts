@@ -1,4 +1,5 @@
 import { ledgerLimits } from '../contract/limits.ts';
+import { type ClockStep, clockSteps } from '../contract/time-views.ts';
 import { licenses } from './admin-commands.ts';
 import { boolean, check, countable, epoch, hash, id, list, ms, name, object, optional, text } from './field-checks.ts';
 
@@ -72,6 +73,30 @@ export const leaderCommandFields = {
 
   /** Advances license time because a deadline is due; expired features, grants and queue entries end. */
   tick: {},
+
+  /**
+   * Advances license time by more or less than the time for which servers ran. Between all other commands, the two are
+   * equal. From ledger version 16 on.
+   */
+  clock: {
+    /** The monotonic time for which servers are known to have run since the previous command. */
+    ranMs: ms,
+    /** Set if the servers follow a step of their clocks. */
+    step: optional(check<ClockStep>((value) => clockSteps.some((one) => one === value))),
+  },
+
+  /**
+   * Sets license time back to `toMs`, but not to before the steps that it undoes. Answered `ok`, or `rejected` as
+   * `NO_TIME_STEP`. From ledger version 16 on.
+   */
+  resetTime: {
+    toMs: ms,
+    /** The leader undoes provisional steps, because the clocks have returned. That is no incident. */
+    isUndo: optional(boolean),
+    /** The clock is the vendor's own, so license time may also go back to before the license was issued. */
+    isHosted: optional(boolean),
+  },
+
   /**
    * Sets how much the leader may extend each lease while many clients are connected. All holds grow by the same amount.
    * From `leaseExtensionVersion` on (guarantee B3 Seats outlast overload).

@@ -13,6 +13,7 @@ import {
   recoverVersion,
   signInsVersion,
   termsVersion,
+  timeStepsVersion,
 } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
@@ -144,6 +145,12 @@ const versionGates: readonly VersionGate[] = [
     stage: 'decode',
     covers: ofKind('waited'),
     sentence: (version) => `The time waited needs ledger version ${version}.`,
+  },
+  {
+    version: timeStepsVersion,
+    stage: 'decode',
+    covers: ofKind('clock', 'resetTime'),
+    sentence: (version) => `Steps of license time need ledger version ${version}.`,
   },
 ];
 

@@ -1,6 +1,7 @@
 import type { ActionFields } from './action-fields.ts';
 import type { Denial, DeniedRequest } from './denial.ts';
 import type { EndReason } from './end-reasons.ts';
+import type { ClockStep } from './time-views.ts';
 import type { Administrator, ConsumptionView, GrantView, NamedSeatView, QueueView } from './views.ts';
 
 /** A change of state. All servers see the same events in the same order, and the leader notifies clients. */
@@ -63,6 +64,10 @@ export type LedgerEvent =
   /** A seat was assigned to a user. `from`: its previous user, if that was another one. */
   | { readonly kind: 'seatNamed'; readonly seat: NamedSeatView; readonly from?: string }
   | { readonly kind: 'seatFreed'; readonly seat: NamedSeatView }
+  /** License time has gone on from `fromMs`, while servers ran for `ranMs`. */
+  | { readonly kind: 'clock'; readonly fromMs: number; readonly ranMs: number; readonly step?: ClockStep }
+  /** License time was set back from `fromMs`. `step`: the number of the first usage record with a wrong time. */
+  | { readonly kind: 'timeReset'; readonly fromMs: number; readonly step: number }
   | { readonly kind: 'opened' }
   /** The wait after forming or a recovery has advanced, so some features may have opened. */
   | { readonly kind: 'waited' }

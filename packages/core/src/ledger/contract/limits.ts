@@ -123,6 +123,14 @@ export const ledgerLimits = {
    * (guarantee L1 Lease).
    */
   leaseMsMin: 10_000,
+  /** For how much running time a step that servers follow at their start is provisional (guarantee T2). */
+  provisionalStepMs: 600_000,
+  /** The longest step of license time that servers follow without an administrator. */
+  followedStepMsMax: 35 * 86_400_000,
+  /** Clocks that differ by at most this agree. */
+  clockToleranceMs: 60_000,
+  /** Steps of license time that are remembered. The shortest is forgotten first, and counts with an earlier one. */
+  timeStepsMax: 64,
   /** The maximum lease extension under peak load. */
   leaseExtensionMsMax: 600_000,
 } as const;

@@ -30,6 +30,7 @@ import {
   signInsVersion,
   supersededVersion,
   termsVersion,
+  timeStepsVersion,
 } from '../contract/ledger-versions.ts';
 import type { Acknowledgement, Administrator, SignIn } from '../contract/views.ts';
 import {
@@ -64,6 +65,7 @@ import type {
 } from './records.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
+import { TimeSteps } from './time-steps.ts';
 
 /** Lease and hold times from the license and the settings, in whole milliseconds. */
 export interface LeaseBounds {
@@ -106,6 +108,8 @@ export class LedgerState {
   readonly known: LedgerVersionRange;
   readonly readLicense: (text: string) => License;
   timeMs = 0;
+  /** The steps of license time, from ledger version 16 on. */
+  readonly steps = new TimeSteps();
   /** The last serial number given to a record. */
   serial = 0;
   /** The ledger version in force; 0 before `open`. */
@@ -465,6 +469,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= personalKeysVersion) state.personalKeys.isRequired = flag(stream, state.personalKeys.isRequired);
   if (state.version >= frozenWaitVersion && !state.isOpen)
     state.openingWait = streamOpeningWait(stream, state.openingWait);
+  if (state.version >= timeStepsVersion) state.steps.stream(stream);
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -2,6 +2,7 @@ import { returnToBooking, trimBookings } from '../bookings/booked-seats.ts';
 import { endBorrow } from '../borrows/borrow-records.ts';
 import { leaveQueue } from '../checkout/queue.ts';
 import { denyExpiredKeys } from '../checkout/queued-keys.ts';
+import { timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { denyWaitOver } from '../denials/queue-denials.ts';
 import { recordRepeats } from '../denials/repeated-denials.ts';
@@ -12,6 +13,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Linger, QueuedCheckout } from '../state/records.ts';
 import { recountPools } from './fit-pools.ts';
 import { sweep } from './sweep.ts';
+import { followStamp } from './time-steps.ts';
 
 /**
  * Advances license time, never back (I7), and ends what has expired, such as queued checkouts that timed out and grants
@@ -19,7 +21,8 @@ import { sweep } from './sweep.ts';
  * most `endsPerCommandMax` records. The rest stays due.
  */
 export function advanceTime(state: LedgerState, at: number): void {
-  state.timeMs = Math.max(state.timeMs, Math.floor(at));
+  if (state.version >= timeStepsVersion) followStamp(state, at);
+  else state.timeMs = Math.max(state.timeMs, Math.floor(at));
   if (state.timeMs >= state.nextPoolChangeMs) recountPools(state);
   let budget: number = ledgerLimits.endsPerCommandMax;
   for (let linger = dueLinger(state); linger !== undefined && budget > 0; linger = dueLinger(state)) {
@@ -62,6 +65,7 @@ export function nextDeadlineMs(state: LedgerState): number | null {
   if (state.isSweepDue) return state.timeMs;
   const next = Math.min(
     state.nextPoolChangeMs,
+    state.steps.provisional[0]?.provisionalUntilMs ?? Number.POSITIVE_INFINITY,
     state.deadlines.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.keyExpiries.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.lingerEnds.first()?.untilMs ?? Number.POSITIVE_INFINITY,

@@ -210,6 +210,8 @@ export class ReferenceModel extends ModelMoves {
         return this.#needServer(command.key);
       case 'tick':
       case 'acceptTime':
+      case 'clock':
+      case 'resetTime':
       case 'incident':
         return { kind: 'ok' };
     }

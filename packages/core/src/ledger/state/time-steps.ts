@@ -1,0 +1,79 @@
+import type { FieldStream } from './field-stream.ts';
+
+/** A span of license time that no server saw pass, so a reset may take it back. */
+export interface TimeStep {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** {@link TimeSteps.ranMs} at the step. */
+  readonly ranMs: number;
+  /** The last serial before the step. */
+  readonly serial: number;
+  /** The number of the first usage record with the time after the step. */
+  readonly record: number;
+  /** The license time at which the step stops being provisional. Undefined if it is final. */
+  readonly provisionalUntilMs: number | undefined;
+}
+
+/** What the ledger knows about the course of license time, from ledger version 16 on. */
+export class TimeSteps {
+  /** The total time for which servers are known to have run. */
+  ranMs = 0;
+  /** The number of resets, including the undoing of provisional steps. */
+  resets = 0;
+  #all: readonly TimeStep[] = [];
+  #provisional: readonly TimeStep[] = [];
+
+  /** The steps that a reset may undo, the oldest first. */
+  get all(): readonly TimeStep[] {
+    return this.#all;
+  }
+
+  set all(steps: readonly TimeStep[]) {
+    this.#all = steps;
+    this.#provisional = steps.filter(({ provisionalUntilMs }) => provisionalUntilMs !== undefined);
+  }
+
+  get provisional(): readonly TimeStep[] {
+    return this.#provisional;
+  }
+
+  /** The license time that it would be now without this step and all later ones. */
+  timeWithout({ fromMs, ranMs }: TimeStep): number {
+    return fromMs + this.ranMs - ranMs;
+  }
+
+  /** The earliest time to which a reset may go; Infinity if there is no step. */
+  floorMs(): number {
+    return this.#all.reduce((floorMs, step) => Math.min(floorMs, this.timeWithout(step)), Number.POSITIVE_INFINITY);
+  }
+
+  /** The total length of the provisional steps since the record with this serial was made. Default: of all of them. */
+  provisionalMs(serial = 0): number {
+    let sumMs = 0;
+    for (const step of this.#provisional) if (serial <= step.serial) sumMs += step.toMs - step.fromMs;
+    return sumMs;
+  }
+
+  /** The license time at which a record ends. A provisional step does not bring that closer. */
+  dueMs({ untilMs, serial }: { readonly untilMs: number; readonly serial: number }): number {
+    return untilMs + this.provisionalMs(serial);
+  }
+
+  stream(stream: FieldStream): void {
+    this.ranMs = stream.uint(this.ranMs);
+    this.resets = stream.uint(this.resets);
+    const steps: TimeStep[] = [];
+    for (let at = 0, count = stream.uint(this.#all.length); at < count; at++) {
+      const step = this.#all[at];
+      steps.push({
+        fromMs: stream.uint(step?.fromMs ?? 0),
+        toMs: stream.uint(step?.toMs ?? 0),
+        ranMs: stream.uint(step?.ranMs ?? 0),
+        serial: stream.uint(step?.serial ?? 0),
+        record: stream.uint(step?.record ?? 0),
+        provisionalUntilMs: stream.uint(step?.provisionalUntilMs ?? 0) || undefined,
+      });
+    }
+    this.all = steps;
+  }
+}
