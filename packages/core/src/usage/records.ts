@@ -112,7 +112,10 @@ export type UsageRecord =
       readonly since: string;
       readonly reason: 'returned' | 'expired';
     } & RecordedSeats)
-  /** Units of a metered feature were used. `left`: the units left in its period, without overdraft. */
+  /**
+   * Units of a metered feature were used. `left`: the units left in its period, without overdraft. From ledger version
+   * 16 on, `request` identifies the request, also at another instance, and `project` is as reported by the client.
+   */
   | {
       readonly kind: 'consumed';
       readonly feature: string;
@@ -123,9 +126,24 @@ export type UsageRecord =
       readonly left: number;
       readonly overdraft?: true;
       readonly inGrace?: true;
+      readonly request?: string;
+      readonly project?: string;
     }
-  /** Units were given back, because the client had given up before the answer. */
-  | { readonly kind: 'unconsumed'; readonly feature: string; readonly version: string; readonly count: number }
+  /**
+   * Units were given back, because the client had given up before the answer. If they were consumed under ledger
+   * version 16 or later, the optional fields are those of that record, and `since` is its time.
+   */
+  | {
+      readonly kind: 'unconsumed';
+      readonly feature: string;
+      readonly version: string;
+      readonly count: number;
+      readonly user?: string;
+      readonly host?: string;
+      readonly since?: string;
+      readonly request?: string;
+      readonly project?: string;
+    }
   /** A seat with a named user was assigned to `user`. `from`: its previous owner. */
   | {
       readonly kind: 'seatNamed';

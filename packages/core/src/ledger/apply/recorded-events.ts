@@ -76,12 +76,27 @@ const recordOf: Recording = {
     since: instant(grant.sinceMs),
     reason,
   }),
-  consumed: ({ kind, consumption, user, host }) => {
+  consumed: ({ kind, consumption, user, host, request, project }) => {
     const { feature, version, count, left, overdraft, inGrace } = consumption;
     const marks = { ...(overdraft && { overdraft }), ...(inGrace && { inGrace }) };
-    return { kind, feature, version, count, user, host, left, ...marks };
+    return {
+      kind,
+      feature,
+      version,
+      count,
+      user,
+      host,
+      left,
+      ...marks,
+      ...(request && { request }),
+      ...(project && { project }),
+    };
   },
-  unconsumed: ({ kind, feature, version, count }) => ({ kind, feature, version, count }),
+  unconsumed: ({ kind, feature, version, count, of }) => {
+    if (of === undefined) return { kind, feature, version, count };
+    const { user, host, sinceMs, request, project } = of;
+    return { kind, feature, version, count, user, host, since: instant(sinceMs), request, ...(project && { project }) };
+  },
   seatNamed: ({ kind, seat: { feature, version, user }, from }) => {
     const named = { kind, feature, version, user };
     return from === undefined ? named : { ...named, from };

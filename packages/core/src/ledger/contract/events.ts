@@ -43,14 +43,21 @@ export type LedgerEvent =
   | { readonly kind: 'licenseInstalled'; readonly licenseHash: string }
   | { readonly kind: 'borrowed'; readonly grant: GrantView }
   | { readonly kind: 'borrowEnded'; readonly grant: GrantView; readonly reason: 'returned' | 'expired' }
-  | {
+  | ({
       readonly kind: 'consumed';
       readonly consumption: ConsumptionView;
       readonly user: string;
       readonly host: string;
-    }
+    } & Partial<RecordedRequest>)
   /** Units were refunded, because their client never got the reply. */
-  | { readonly kind: 'unconsumed'; readonly feature: string; readonly version: string; readonly count: number }
+  | {
+      readonly kind: 'unconsumed';
+      readonly feature: string;
+      readonly version: string;
+      readonly count: number;
+      /** The consumption, if it was made under ledger version 16 or later. */
+      readonly of?: RecordedRequest & { readonly user: string; readonly host: string; readonly sinceMs: number };
+    }
   | { readonly kind: 'policyChanged' }
   /** Users, by their names after `foldCase`, have joined or left a directory group. */
   | {
@@ -106,3 +113,10 @@ export type LedgerEvent =
       readonly key: string;
       readonly signature: string;
     };
+
+/** The request behind a consumption, from ledger version 16 on. */
+export interface RecordedRequest {
+  /** The same for each repeat of the request, also at another instance. It is no secret. */
+  readonly request: string;
+  readonly project?: string;
+}

@@ -1,6 +1,9 @@
+import { sha256Hex } from '#crypto';
 import { compareParsed } from '../../license/feature-versions.ts';
 import type { ConsumeCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
+import type { RecordedRequest } from '../contract/events.ts';
+import { recordedRequestsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { refused } from '../contract/replies.ts';
@@ -35,6 +38,14 @@ interface Found {
   readonly count: number;
 }
 
+/** The text of a consumption: its answer and, from ledger version 16 on, what the record of a refund needs. */
+interface StoredConsumption extends ConsumptionView {
+  readonly by?: RecordedRequest & { readonly user: string; readonly host: string };
+}
+
+/** The hex digits of a request in the usage record. */
+const requestChars = 24;
+
 /** The refusal of an id whose units were refunded. It is stored as a result, so the state hash covers its wording. */
 const givenBack = 'The units under this id were given back: draw a new one.';
 
@@ -56,7 +67,7 @@ export function runConsume(state: LedgerState, session: Session, command: Consum
       remember(state, session, { seq, type: 'denied', text: JSON.stringify(decision) });
       return { kind: 'denied', epoch, denial: decision };
     }
-    consume(state, session, id, decision);
+    consume(state, session, command, decision);
   }
   remember(state, session, { seq, type: 'consumed', text: id });
   return answerConsumption(state, session, id);
@@ -67,7 +78,8 @@ export function answerConsumption(state: LedgerState, { epoch }: Session, id: st
   const consumption = state.consumptionsById.get(id);
   if (consumption === undefined)
     return refused('REFUSED', 'The units were returned, or their consumption is no longer remembered.');
-  return { kind: 'consumed', epoch, consumption: JSON.parse(consumption.text) as ConsumptionView };
+  const { by: _, ...view } = JSON.parse(consumption.text) as StoredConsumption;
+  return { kind: 'consumed', epoch, consumption: view };
 }
 
 /** Refunds units whose client gave up before it received the answer. Has no effect on the counter of a past period. */
@@ -76,16 +88,24 @@ export function refundUnits(state: LedgerState, id: string): void {
   if (consumption === undefined) return;
   const meter = state.meters.get(consumption.meter);
   if (meter !== undefined) {
-    const { feature, version, count } = JSON.parse(consumption.text) as ConsumptionView;
+    const { feature, version, count, by } = JSON.parse(consumption.text) as StoredConsumption;
     state.touch(meter);
     meter.used -= count;
-    state.events.push({ kind: 'unconsumed', feature, version, count });
+    state.events.push({
+      kind: 'unconsumed',
+      feature,
+      version,
+      count,
+      ...(by && { of: { ...by, sinceMs: consumption.sinceMs } }),
+    });
   }
   forgetConsumption(state, consumption);
 }
 
-function consume(state: LedgerState, session: Session, id: string, { pool, count }: Found): void {
+function consume(state: LedgerState, session: Session, command: ConsumeCommand, { pool, count }: Found): void {
+  const { consumption: id } = command;
   const { user, host } = session;
+  const recorded = state.version < recordedRequestsVersion ? undefined : recordedRequest(session, command);
   const meter = useUnits(state, pool, count);
   const resets = resetsAtMs(state, pool);
   const view: ConsumptionView = {
@@ -102,11 +122,20 @@ function consume(state: LedgerState, session: Session, id: string, { pool, count
     id,
     meter: meter.serial,
     sinceMs: state.timeMs,
-    text: JSON.stringify(view),
+    text: JSON.stringify(recorded === undefined ? view : { ...view, by: { ...recorded, user, host } }),
   });
   state.add(consumption);
   state.consumptionsById.set(id, consumption);
-  state.events.push({ kind: 'consumed', consumption: view, user, host });
+  state.events.push({ kind: 'consumed', consumption: view, user, host, ...recorded });
+}
+
+/**
+ * Whoever knows the client's id can have the units refunded, so the record has a hash. It covers what was asked for,
+ * since two instances can't notice that one key was used for different requests.
+ */
+function recordedRequest({ user, project }: Session, { consumption, feature, count }: ConsumeCommand): RecordedRequest {
+  const request = sha256Hex(JSON.stringify(['lic request', consumption, user, feature, count])).slice(0, requestChars);
+  return project === '' ? { request } : { request, project };
 }
 
 /** Chooses the pool and the number of units: all of the count or, if fewer will do, as many as are left. */

@@ -71,7 +71,7 @@ describe('units of a metered feature', () => {
     const consumption = sessionId('mine');
     const ann = fixture.client('ann');
     ann.consume('render', { count: 3, consumption });
-    expect(fixture.run({ kind: 'return', borrow: consumption }).events).toEqual([
+    expect(fixture.run({ kind: 'return', borrow: consumption }).events).toMatchObject([
       { kind: 'unconsumed', feature: 'render', version: '1.0', count: 3 },
     ]);
     expect(fixture.pool('render')?.inUse).toBe(0);

@@ -13,7 +13,7 @@ export const recordCsvColumns = {
   host: "the user's host",
   grant: 'the id of the grant or borrow, which links its records',
   place: 'the id of the queue entry',
-  since: 'when the grant began (only in the record that ends it)',
+  since: 'when the grant began, or the refunded units were consumed',
   until: 'when the borrow or the wait expires, if known',
   reason: 'why it ended, or how a personal key changed',
   note: "an administrator's note",
@@ -32,9 +32,10 @@ export const recordCsvColumns = {
   verb: 'the action that the administrator requested',
   about: 'a summary of the request',
   done: 'when the action was carried out, if it was recorded later',
-  project: 'for a grant or borrow: the project that the client specified',
+  project: 'for a grant, a borrow or units: the project that the client specified',
   booked: 'for a booking: the seats that were booked',
   fromBooking: '`true` if the seats of a grant were drawn from a booking',
+  request: 'the id of the request for units, which links a refund to its consumption',
 } as const;
 
 type Column = keyof typeof recordCsvColumns;

@@ -22,8 +22,12 @@ export function isComplete(record: UnchainedRecord): boolean {
     case 'consumed':
     case 'unconsumed':
       return (
-        [record.feature, record.version, record.kind === 'consumed' ? record.user : ''].every(isText) &&
-        Number.isSafeInteger(record.count)
+        [
+          record.feature,
+          record.version,
+          record.user ?? (record.kind === 'unconsumed' && ''),
+          record.project ?? '',
+        ].every(isText) && Number.isSafeInteger(record.count)
       );
     default:
       return true;

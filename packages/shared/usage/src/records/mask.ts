@@ -4,7 +4,7 @@ import { sha256Hex, type UsageRecord, type UsageRecordHead } from '@lic/core';
 const pseudonymChars = 12;
 
 /** Fields that may contain names, and hashes, which would confirm a guessed name. */
-const revealing = ['note', 'text', 'about', 'project', 'hash', 'after'];
+const revealing = ['note', 'text', 'about', 'project', 'request', 'hash', 'after'];
 
 /** A usage record without the fields of the hash chain. */
 export type UnchainedRecord = UsageRecordHead & UsageRecord;
@@ -25,9 +25,9 @@ export function createMask(secret: string): (record: UnchainedRecord) => Unchain
   };
   return (record) => {
     const shown = Object.fromEntries(Object.entries(record).filter(([name]) => !revealing.includes(name)));
-    const user = 'user' in record ? { user: pseudonym('user', record.user) } : {};
+    const user = 'user' in record ? { user: pseudonym('user', record.user ?? '') } : {};
     const from = 'from' in record ? { from: pseudonym('user', record.from ?? '') } : {};
-    const host = 'host' in record ? { host: pseudonym('host', record.host) } : {};
+    const host = 'host' in record ? { host: pseudonym('host', record.host ?? '') } : {};
     const by = 'by' in record ? { by: pseudonym('user', record.by) } : {};
     const name = 'name' in record ? { name: pseudonym('user', record.name) } : {};
     return { ...shown, ...user, ...from, ...host, ...by, ...name } as UnchainedRecord;

@@ -101,6 +101,22 @@ it('counts only the units above the count as overdraft, in each period and after
   expect(units).toEqual([{ ...render, used: 105 + 103, overdraft: 5 + 3 }]);
 });
 
+it('credits a refund to its version, and takes it off the overdraft of the version that has replaced it', async () => {
+  const terms = { name: 'render', count: 10, metered: 'year', overdraft: 20 } as const;
+  const used = { feature: 'render', user: 'ana', host: 'ws1', left: 0 };
+  const { units } = await november([
+    await license('10-01 00', 'a', [{ ...terms, version: '1' }]),
+    ['10-31 23', { kind: 'consumed', ...used, version: '1', count: 10 }],
+    await license('11-01 00', 'b', [{ ...terms, version: '2' }]),
+    ['11-01 00', { kind: 'consumed', ...used, version: '2', count: 4, overdraft: true }],
+    ['11-01 00', { kind: 'unconsumed', feature: 'render', version: '1', count: 10 }],
+  ]);
+  expect(units).toMatchObject([
+    { version: '1', used: -10, overdraft: 0 },
+    { version: '2', used: 4, overdraft: 0 },
+  ]);
+});
+
 it('counts the recoveries of the month, and lists later ones, which may have lost its use', async () => {
   const recovered = (at: string): Timed => [at, { kind: 'recovered' }];
   expect(await november([first, recovered('11-02 00'), takes('11-03 00', 1, 1), recovered('12-02 00')])).toMatchObject({

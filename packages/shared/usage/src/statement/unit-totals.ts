@@ -14,29 +14,45 @@ export class UnitTotals {
   #left = 0;
   #count = 0;
   #periodMs: number | undefined;
+  /** The version that has replaced this one, and counts its units. */
+  #successor: UnitTotals | undefined;
 
   /** @param replaced The version whose used units count against this one. */
   constructor({ feature, version }: UnitRecord, span: TimeSpan, replaced?: UnitTotals) {
     this.row = { feature, version, used: 0, overdraft: 0 };
     this.#span = span;
-    if (replaced !== undefined)
-      [this.#left, this.#count, this.#periodMs] = [replaced.#left, replaced.#count, replaced.#periodMs];
+    if (replaced === undefined) return;
+    replaced.#successor = this;
+    [this.#left, this.#count, this.#periodMs] = [replaced.#left, replaced.#count, replaced.#periodMs];
   }
 
   take(record: UnitRecord, atMs: number, counts: LicensedCounts | undefined): void {
+    const { count } = record;
+    if (atMs >= this.#span.fromMs) this.row.used += record.kind === 'consumed' ? count : -count;
+    if (record.kind === 'unconsumed') this.#giveBack(count, atMs, counts);
+    else this.#consume(record, atMs, counts);
+  }
+
+  #consume(record: UnitRecord & { kind: 'consumed' }, atMs: number, counts: LicensedCounts | undefined): void {
+    this.#successor = undefined;
     this.#followLicense(atMs, counts);
-    let [used, overdraft] = [record.count, 0];
-    if (record.kind === 'unconsumed') {
-      [used, overdraft] = [-used, -Math.min(used, Math.max(0, -this.#left))];
-      this.#left -= used;
-    } else if (record.overdraft === true) {
-      const left = Math.min(this.#left, used - 1);
-      overdraft = used - Math.max(0, left);
-      this.#left = left - used;
-    } else this.#left = record.left;
-    if (atMs < this.#span.fromMs) return;
-    this.row.used += used;
-    this.row.overdraft += overdraft;
+    if (record.overdraft !== true) {
+      this.#left = record.left;
+      return;
+    }
+    const left = Math.min(this.#left, record.count - 1);
+    if (atMs >= this.#span.fromMs) this.row.overdraft += record.count - Math.max(0, left);
+    this.#left = left - record.count;
+  }
+
+  #giveBack(count: number, atMs: number, counts: LicensedCounts | undefined): void {
+    if (this.#successor !== undefined) {
+      this.#successor.#giveBack(count, atMs, counts);
+      return;
+    }
+    this.#followLicense(atMs, counts);
+    if (atMs >= this.#span.fromMs) this.row.overdraft -= Math.min(count, Math.max(0, -this.#left));
+    this.#left += count;
   }
 
   #followLicense(atMs: number, counts: LicensedCounts | undefined): void {

@@ -4,8 +4,9 @@ import { causeOf, reasonOf } from './denials.ts';
 import type { Gauge } from './gauge.ts';
 import { seatsOf } from './holdings.ts';
 import { addTo, type Shortfall } from './needs.ts';
+import { type Payer, Refunds } from './refunds.ts';
 import { addDenials, addHost } from './totals.ts';
-import type { Consumption, QueuedRecord, TrackerState } from './tracker-state.ts';
+import type { QueuedRecord, TrackerState } from './tracker-state.ts';
 import type { Unmet } from './unmet-demand.ts';
 
 type Kind<Name> = Extract<UnchainedRecord, { readonly kind: Name }>;
@@ -24,24 +25,22 @@ interface Waiting {
   readonly endMs: number;
 }
 
-/** How many uses of units are remembered, and for how long, in case they are given back. */
-const remembered = { countMax: 256, ms: 86_400_000 } as const;
-
 /** Follows the records of waits, denials and units. */
 export class DemandTracker {
   readonly #books: Books;
   readonly #queue = new Map<string, Waiting>();
-  readonly #consumed: Consumption[];
+  readonly #refunds: Refunds;
 
-  constructor(books: Books, { queue, consumed, last }: TrackerState) {
+  constructor(books: Books, state: TrackerState) {
+    const { queue, last } = state;
     this.#books = books;
-    this.#consumed = [...consumed];
+    this.#refunds = new Refunds(state);
     const atMs = last?.atMs ?? 0;
     for (const { record, row, ...asked } of queue)
       this.#join({ record, endMs: atMs, ...asked, gauge: books.gauges.find(row) ?? this.#wanted(record, atMs) }, atMs);
   }
 
-  store(atMs: number): Pick<TrackerState, 'queue' | 'consumed'> {
+  store(atMs: number): Pick<TrackerState, 'queue' | 'consumed' | 'charged'> {
     return {
       queue: [...this.#queue.values()].map(({ record, gauge, seats, shortfall, endMs }) => ({
         record,
@@ -50,7 +49,7 @@ export class DemandTracker {
         shortfall,
         endMs,
       })),
-      consumed: this.#consumed.filter((one) => atMs - one.atMs <= remembered.ms),
+      ...this.#refunds.store(atMs),
     };
   }
 
@@ -128,26 +127,25 @@ export class DemandTracker {
     onEvent?.(user, { ...event, ...reasonOf(denial, gauge.pool, policy) });
   }
 
-  consume({ at, feature, version, count, user, host, left }: Kind<'consumed'>, atMs: number): void {
-    const gauge = this.#addUnits({ feature, version, count, user, atMs });
+  consume(record: Kind<'consumed'>, atMs: number): void {
+    const { at, feature, version, count, user, host, left } = record;
+    const gauge = this.#books.gauges.meter({ feature, version }, atMs);
+    this.#addUnits(gauge, count, record, atMs);
     gauge.usedMs = atMs;
     const { licensed } = gauge.count;
     // `left` also covers records that are missing, but it stays 0 in an overdraft.
     if (licensed) gauge.level = left > 0 ? Math.max(0, licensed - left) : Math.max(gauge.level, licensed);
     gauge.note(atMs);
-    if (this.#consumed.push({ feature, version, count, user, atMs }) > remembered.countMax) this.#consumed.shift();
-    const use = this.#books.useOf(gauge, { user });
+    this.#refunds.note(record, this.#books.policy?.groupsOf(user) ?? [], atMs);
+    const use = this.#books.useOf(gauge, record);
     if (use !== undefined) addHost(use, host);
     this.#books.onEvent?.(user, { kind: 'units', at, feature, version, count, host });
   }
 
-  /** The record does not say whose units they were, so they are taken from the last use of as many. */
-  giveBack({ feature, version, count }: Kind<'unconsumed'>, atMs: number): void {
-    const at = this.#consumed.findLastIndex(
-      (one) => one.feature === feature && one.count === count && atMs - one.atMs <= remembered.ms,
-    );
-    const user = at < 0 ? '' : this.#consumed.splice(at, 1)[0]!.user;
-    this.#addUnits({ feature, version, count: -count, user, atMs });
+  giveBack(record: Kind<'unconsumed'>, atMs: number): void {
+    const { feature, version, count } = record;
+    const gauge = this.#books.gauges.meter({ feature, version }, atMs);
+    this.#addUnits(gauge, -count, this.#refunds.payerOf(record, atMs), atMs);
   }
 
   end(atMs: number): void {
@@ -189,15 +187,14 @@ export class DemandTracker {
     return entry;
   }
 
-  #addUnits(units: Consumption): Gauge {
-    const { count, atMs } = units;
-    const gauge = this.#books.gauges.meter(units, atMs);
+  #addUnits(gauge: Gauge, count: number, payer: Payer, atMs: number): void {
     gauge.advanceTo(atMs);
     if (gauge.terms.per !== undefined) gauge.level = Math.max(0, gauge.level + count);
     if (gauge.series !== undefined) gauge.series.at(atMs).units += count;
-    const use = this.#books.useOf(gauge, units);
+    const { user, project = '', groups } = payer;
+    const person = groups ? this.#books.totals?.person(user, project, groups) : this.#books.personOf(user, project);
+    const use = person && gauge.totals?.useOf(person);
     if (use !== undefined) use.units += count;
-    return gauge;
   }
 }
 

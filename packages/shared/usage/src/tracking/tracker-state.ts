@@ -8,11 +8,19 @@ import type { Versioned } from './terms.ts';
 
 export type QueuedRecord = Extract<UnchainedRecord, { readonly kind: 'queued' }>;
 
-/** A recent use of units, which may still be given back. */
+/** A recent use of units without a request id, which may still be given back. */
 export interface Consumption extends Versioned {
   readonly count: number;
   readonly user: string;
   readonly atMs: number;
+}
+
+/** The groups that were charged for a user's consumptions between two license times. */
+export interface ChargedGroups {
+  readonly user: string;
+  readonly groups: readonly string[];
+  readonly fromMs: number;
+  readonly toMs: number;
 }
 
 /** What is in force after a record: all that the figures of later records depend on. It is plain JSON. */
@@ -38,6 +46,7 @@ export interface TrackerState {
     readonly endMs?: number;
   }[];
   readonly consumed: readonly Consumption[];
+  readonly charged?: readonly ChargedGroups[] | undefined;
 }
 
 export const initialState: TrackerState = { gauges: [], held: [], queue: [], consumed: [] };

@@ -160,10 +160,10 @@ export class ClientLog {
     this.happenings.push({ ...wanted, kind: 'denial', row, code, sinceMs: this.#nowMs, endMs: this.#nowMs });
   }
 
-  /** Negative units are given back. The record has no projects for units. */
+  /** Negative units are given back. */
   consumed(who: Who, units: number): void {
     const [row, sinceMs] = [rowOf('pages', '1.0'), this.#nowMs];
-    this.happenings.push({ ...who, project: '', kind: 'units', row, units, sinceMs, endMs: sinceMs });
+    this.happenings.push({ ...who, kind: 'units', row, units, sinceMs, endMs: sinceMs });
   }
 
   /** Seats of a version that is gone count for the lowest that serves them. All but lingering ones also move back. */
