@@ -1,7 +1,9 @@
 import type { Denial, GrantView, LedgerEvent, LedgerReply, QueueView } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol/internal';
+import { keepingCommand } from '../cluster/license/undecided-grants.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
+import type { Unstamped } from '../cluster/replica/propose.ts';
 import { releaseIfClosed } from './holds/disconnects.ts';
 import type { EndingGrants } from './holds/ending-grants.ts';
 import type { HoldTimers } from './holds/hold-timers.ts';
@@ -13,7 +15,7 @@ import type { AddressShares } from './table/address-shares.ts';
 import type { SessionTable } from './table/session-table.ts';
 
 export interface SessionEventsParts
-  extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
+  extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger' | 'runtime'> {
   readonly table: SessionTable;
   readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;
   readonly keys: Pick<KeyRules, 'denied'>;
@@ -24,14 +26,23 @@ export interface SessionEventsParts
   readonly withTimes: (denial: Denial, request: TimedRequest) => Denial;
 }
 
+const retryMs = 100;
+
 /** Follows the ledger's events: keeps the timers and counts of sessions, and sends clients their notifications. */
 export class SessionEvents {
   readonly #parts: SessionEventsParts;
-  /** The ids of the grants that `#takeBack` revokes, until they end. */
-  readonly #takenBack = new Set<string>();
+  /** The ids of the grants that no client may get: those that are taken back, or whose keeping is not yet committed. */
+  readonly #withheld = new Set<string>();
+  #isStopped = false;
 
   constructor(parts: SessionEventsParts) {
     this.#parts = parts;
+    // The previous leader may have failed before its revocation was committed.
+    for (const id of parts.signerGuard.undecided.ids) this.#takeBack(id);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
   }
 
   applied(event: LedgerEvent): void {
@@ -63,16 +74,16 @@ export class SessionEvents {
   }
 
   /**
-   * Whether a reply would hand out a grant that was taken back while the request was in flight, or lists a queue entry
+   * Whether a reply would hand out a grant that was withheld while the request was in flight, or lists a queue entry
    * that a later command of its batch has ended. That entry's notice came too early for the client, or went to its
    * previous connection, so the client would wait in vain.
    */
   isOutdated(reply: LedgerReply): boolean {
     if (reply.kind === 'queued') return this.#hasEnded(reply.entry);
     if (reply.kind === 'resumed' && reply.queue.some((entry) => this.#hasEnded(entry))) return true;
-    if (this.#takenBack.size === 0 || (reply.kind !== 'granted' && reply.kind !== 'resumed')) return false;
+    if (this.#withheld.size === 0 || (reply.kind !== 'granted' && reply.kind !== 'resumed')) return false;
     const grants = reply.kind === 'resumed' ? reply.grants : [reply.grant];
-    return grants.some(({ id, state }) => state !== 'ending' && this.#takenBack.has(id));
+    return grants.some(({ id, state }) => state !== 'ending' && this.#withheld.has(id));
   }
 
   #hasEnded({ id }: QueueView): boolean {
@@ -86,19 +97,35 @@ export class SessionEvents {
     const binding = table.bindingOf(grant.session);
     const link = binding?.link ?? queue.linkBeingServed(grant.session);
     if (link === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(link)) {
-      this.#takeBack(grant);
+      this.#takeBack(grant.id);
       // The client reconnects and resumes.
       binding?.link.close();
       return;
     }
-    const { licenseHash } = signerGuard;
+    if (signerGuard.undecided.has(grant.id)) void this.#keep(grant.id);
+    else this.#handOut(grant);
+  }
+
+  #handOut(grant: GrantView): void {
+    const binding = this.#parts.table.bindingOf(grant.session);
     binding?.link.send({
       t: 'granted',
       seq: grant.checkoutSeq,
       epoch: binding.epoch,
       grant: wireGrant(grant),
-      licenseHash,
+      licenseHash: this.#parts.signerGuard.licenseHash,
     });
+  }
+
+  /** Hands out a grant once the log says that it stays, so that the next leader does not take it back. */
+  async #keep(id: string): Promise<void> {
+    this.#withheld.add(id);
+    await this.#commit(() => keepingCommand(id));
+    this.#withheld.delete(id);
+    const grant = this.#isStopped ? undefined : this.#parts.ledger.grant(id);
+    if (grant?.state === 'active') this.#handOut(grant);
+    // The client has no grant that it could match with the notice of the end, so it has to resume.
+    else if (grant !== undefined) this.#parts.table.bindingOf(grant.session)?.link.close();
   }
 
   /**
@@ -106,16 +133,30 @@ export class SessionEvents {
    * whether or not its client is connected. That client may never have verified the license in force, and could obtain
    * the grant by a resume under another license. A client that finds its grant ending asks again.
    */
-  #takeBack({ id }: GrantView): void {
-    const { propose, logger } = this.#parts;
-    this.#takenBack.add(id);
-    // The proposal is deferred, because nothing may be proposed from within `apply`.
-    Promise.resolve()
-      .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
-      .catch((error: unknown) => {
-        this.#takenBack.delete(id);
-        logger.debug('could not revoke a grant', { grant: id, code: errorCode(error) });
-      });
+  #takeBack(id: string): void {
+    this.#withheld.add(id);
+    void this.#commit(() => ({
+      kind: 'revoke',
+      grants: [id],
+      reason: 'The license has another signer.',
+      as: 'removed',
+    }));
+  }
+
+  /** Proposes a command until it is committed, or the term has ended. */
+  async #commit(command: () => Unstamped): Promise<void> {
+    const { propose, runtime, logger } = this.#parts;
+    // Nothing may be proposed from within `apply`.
+    await Promise.resolve();
+    while (!this.#isStopped) {
+      try {
+        await propose(command());
+        return;
+      } catch (error) {
+        logger.debug('could not commit the decision about a grant', { code: errorCode(error) });
+        await new Promise<void>((resolve) => runtime.setTimer(retryMs, resolve, { keepAlive: false }));
+      }
+    }
   }
 
   #ending(grant: GrantView): void {
@@ -125,7 +166,7 @@ export class SessionEvents {
   }
 
   #ended({ grant, reason, note }: Extract<LedgerEvent, { kind: 'ended' }>): void {
-    this.#takenBack.delete(grant.id);
+    this.#withheld.delete(grant.id);
     this.#parts.endings.delete(grant);
     this.#parts.holds.changed(grant.session);
     // The client's own checkin, goodbye or acknowledgement gets a reply.

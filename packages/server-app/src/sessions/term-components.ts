@@ -100,7 +100,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     receipts: new ReceiptSigner(parts),
     borrowRequests: new BorrowRequests({ proposer, ...parts }),
     stop(): void {
-      for (const component of [holds, queue, deadlines, proposer, leases, crashes]) component.stop();
+      for (const component of [holds, queue, deadlines, proposer, leases, crashes, events]) component.stop();
     },
   };
 }

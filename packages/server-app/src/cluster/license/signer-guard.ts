@@ -4,6 +4,7 @@ import { protocolLimits } from '@lic/protocol/internal';
 import type { ClientLink, ShownLicense } from '../../edge/clients/client-link.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
 import type { LicenseService } from './license-service.ts';
+import { UndecidedGrants } from './undecided-grants.ts';
 
 export interface SignerGuardParts {
   readonly runtime: Runtime;
@@ -26,6 +27,7 @@ interface SignedSet extends ShownLicense {
  * from a resume under a later license.
  */
 export class SignerGuard {
+  readonly undecided: UndecidedGrants;
   readonly #parts: SignerGuardParts;
   #inForce: SignedSet | undefined;
   /** Licenses that this server has proposed. Later commands are applied under them. */
@@ -35,6 +37,7 @@ export class SignerGuard {
 
   constructor(parts: SignerGuardParts) {
     this.#parts = parts;
+    this.undecided = new UndecidedGrants(parts.ledger);
   }
 
   /** The hash of the license in force. */

@@ -23,7 +23,7 @@ export interface LedgerStateMachine extends StateMachine<LedgerResult> {
 /** The callbacks that run when the ledger has changed. */
 export interface LedgerStateMachineHooks {
   /** Called within `apply`, in log order. */
-  onApplied(result: LedgerResult, index: number): void;
+  onApplied(result: LedgerResult, index: number, command: Uint8Array): void;
   /** Called after the ledger was restored from a snapshot. */
   onRestored(): void;
   /**
@@ -64,7 +64,7 @@ export function createLedgerStateMachine(
     apply(index, command) {
       note(index);
       const result = ledger.apply(index, command);
-      callHook(() => hooks.onApplied(result, index));
+      callHook(() => hooks.onApplied(result, index, command));
       return result;
     },
     snapshot() {

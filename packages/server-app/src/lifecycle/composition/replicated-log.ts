@@ -29,7 +29,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
   return createLedgerStateMachine(ledger, logger, {
-    onApplied: (result, index) => {
+    onApplied: (result, index, command) => {
       const { demand, rollbacks, queries, endingAges, member } = server();
       const { events, lines } = result;
       usage?.add(lines);
@@ -41,6 +41,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         if (kind === 'drainChanged' || kind === 'yieldChanged') status.changed();
         if (kind === 'recovered') rollbacks.recovered();
       }
+      signerGuard.undecided.applied(result, command, signerGuard);
       member?.term.sessions?.applied(events);
       if (lines.length > 0) member?.signer.schedule();
       queries.applied(result);
@@ -49,6 +50,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
     },
     onRestored: () => {
       server().endingAges.restored(ledger.endingGrants());
+      signerGuard.undecided.clear();
       usage?.restored();
       behaviour.counter?.restored();
       followLicense();

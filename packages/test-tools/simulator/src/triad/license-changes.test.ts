@@ -285,6 +285,42 @@ describe("after a change of the vendor's key, a waiting client that changes its 
     expect(states()).toEqual(['active']);
   });
 
+  it('loses a shared seat although the leader fails before it has taken the seat back', { tags: 'slow' }, async () => {
+    const { cluster, holder, held, waiting, fromDesk, states } = await start({ ...compare, sharedBy: ['host'] });
+    waiting.link.close();
+    await cluster.run(100);
+    await holder.checkin(held.id);
+    const link = await fromDesk();
+    link.send(new ScriptedSession(link).checkoutMessage());
+    // The others have the grant in their logs, but the revocation never reaches them.
+    const others = [cluster.server(2), cluster.server(3)];
+    await cluster.until('the grant', () => states().length > 0);
+    cluster.network.partition(['primary'], ['secondary-1', 'secondary-2']);
+    cluster.server(1).kill();
+    await cluster.run(5_000);
+    for (const { server } of others)
+      expect(server.inspect().ledger.grantsOf(waiting.id)).toMatchObject([{ state: 'ending' }]);
+  });
+
+  it('keeps a shared seat that it has received, when the leader fails right away', { tags: 'slow' }, async () => {
+    const { cluster, holder, held, waiting, fromDesk } = await start({ ...compare, sharedBy: ['host'] });
+    waiting.link.close();
+    await cluster.run(100);
+    // The first connected checkout is assigned the seat, and the second one shares it.
+    const [first, second] = [new ScriptedSession(await fromDesk()), new ScriptedSession(await fromDesk())];
+    for (const session of [first, second]) await session.checkout({ waitMs: 60_000 });
+    await holder.checkin(held.id);
+    await cluster.until('the notification', () => second.link.received.some(({ t }) => t === 'granted'));
+    cluster.network.partition(['primary'], ['secondary-1', 'secondary-2']);
+    cluster.server(1).kill();
+    await cluster.run(5_000);
+    const { ledger } = cluster.server(2).server.inspect();
+    expect([first, second].flatMap(({ id }) => ledger.grantsOf(id))).toMatchObject([
+      { state: 'active' },
+      { state: 'active' },
+    ]);
+  });
+
   it.each(['resume', 'checkout'])(
     'is not handed a shared seat that is being taken back, by a %s',
     { tags: 'slow' },
