@@ -18,6 +18,8 @@ export interface Groups {
   readonly hosts: Map<string, Group>;
   /** The line of `GROUPCASEINSENSITIVE ON`, which ignores case in names. */
   readonly ignoreCaseAt: number | undefined;
+  /** The line of `GROUPCASEINSENSITIVE OFF`. */
+  readonly keepCaseAt: number | undefined;
 }
 
 /** Whether a policy can contain this name. */
@@ -28,9 +30,11 @@ export function isNameable(name: string): boolean {
 /** Reads the groups of a file. */
 export function readGroups(lines: readonly OptionsLine[], note: (note: ImportNote) => void): Groups {
   const groups = { users: new Map<string, Group>(), hosts: new Map<string, Group>() };
-  const ignoreCaseAt = lines.find(
-    ({ words: [keyword = '', value = ''] }) => /^GROUPCASEINSENSITIVE$/i.test(keyword) && /^ON$/i.test(value),
-  )?.line;
+  const caseLine = (setting: 'ON' | 'OFF') =>
+    lines.find(
+      ({ words: [keyword = '', value = ''] }) =>
+        /^GROUPCASEINSENSITIVE$/i.test(keyword) && value.toUpperCase() === setting,
+    )?.line;
   for (const { line, words, isQuoteOpen } of lines) {
     const [written = '', name = '', ...members] = words;
     const keyword = written.toUpperCase();
@@ -56,7 +60,7 @@ export function readGroups(lines: readonly OptionsLine[], note: (note: ImportNot
     group.lines.push(line);
     groups[kind].set(name, group);
   }
-  return { ...groups, ignoreCaseAt };
+  return { ...groups, ignoreCaseAt: caseLine('ON'), keepCaseAt: caseLine('OFF') };
 }
 
 function addMember(group: Group, kind: GroupKind, member: string): boolean {

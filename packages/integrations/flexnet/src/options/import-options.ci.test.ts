@@ -187,6 +187,15 @@ describe('groups', () => {
     expect(found).toMatchObject({ groups: { g: ['ann', 'Bob', 'dora'], G: ['carl'] }, notes: [] });
   });
 
+  it.each([
+    [['GROUP g Bob', 'EXCLUDE cad GROUP g'], false],
+    [['GROUP g Bob', 'EXCLUDE cad GROUP g', 'MAX 1 cad USER bob'], true],
+    [['GROUPCASEINSENSITIVE OFF', 'EXCLUDE cad USER bob'], true],
+  ])('keep the case of user names only if the file depends on it: %j', (lines, keepsCase) => {
+    const { policy } = importOptions(lines.join('\n'), license)!;
+    expect(policy.includes('ignoreCase: false')).toBe(keepsCase);
+  });
+
   it('produce a case-insensitive policy if the options file ignores case', () => {
     const lines = ['GROUPCASEINSENSITIVE ON', 'GROUP g Bob', 'EXCLUDE cad GROUP g', 'MAX 1 cad USER BOB'];
     const { policy, notes } = importOptions(lines.join('\n'), license)!;

@@ -43,15 +43,17 @@ export class LineConverter {
     if (isQuoteOpen) addNote('omitted: a quotation mark is not closed.');
     else if (reason !== undefined) addNote(`omitted: ${reason}`);
     else if (shapeOf(keyword) !== undefined) this.#read(line, keyword, words, addNote);
-    else if (keyword === 'GROUPCASEINSENSITIVE')
-      addNote(
-        /^ON$/i.test(words[0] ?? '')
-          ? 'the policy ignores case in all user and host names, not only in groups.'
-          : this.#groups.ignoreCaseAt === undefined
-            ? 'not needed: a policy is case-sensitive by default.'
-            : `omitted: line ${this.#groups.ignoreCaseAt} makes the policy ignore case.`,
-      );
+    else if (keyword === 'GROUPCASEINSENSITIVE') addNote(this.#caseNote(words[0] ?? ''));
     else if (!Object.hasOwn(groupKeywords, keyword)) addNote('omitted: the keyword is unknown.');
+  }
+
+  #caseNote(setting: string): string {
+    const { ignoreCaseAt } = this.#groups;
+    if (/^ON$/i.test(setting)) return 'the policy ignores case in all user and host names, not only in groups.';
+    if (ignoreCaseAt !== undefined) return `omitted: line ${ignoreCaseAt} makes the policy ignore case.`;
+    return /^OFF$/i.test(setting)
+      ? 'names that differ only in case are different users, also for named seats and in reports.'
+      : 'omitted: expected ON or OFF.';
   }
 
   #read(line: number, keyword: string, words: readonly string[], addNote: Conversion['addNote']): void {

@@ -1,4 +1,4 @@
-import { hasWildcard, isPatternSubject } from '@lic/core/internal';
+import { foldCase, hasWildcard, isPatternSubject } from '@lic/core/internal';
 import type { Groups } from './groups.ts';
 import type { DraftKind, DraftRule } from './policy-draft.ts';
 
@@ -16,6 +16,8 @@ const borrowKinds = ['longest', 'countMax', 'keep'] as const;
 export function writePolicy(groups: Groups, rules: readonly DraftRule[]): WrittenPolicy {
   const lines = ['# Converted from a FlexNet options file. "line" refers to that file.', 'policy: 1'];
   if (groups.ignoreCaseAt !== undefined) lines.push(`ignoreCase: true${source([groups.ignoreCaseAt])}`);
+  else if (dependsOnCase(groups, rules)) lines.push('ignoreCase: false # some user names differ only in case');
+  else if (groups.keepCaseAt !== undefined) lines.push(`ignoreCase: false${source([groups.keepCaseAt])}`);
   if (hasPatterns(groups, rules)) lines.push('patterns: true');
   const rulesAt = new Map<number, readonly DraftRule[]>();
   const write = (text: string, from: readonly DraftRule[]) => {
@@ -51,6 +53,15 @@ export function writePolicy(groups: Groups, rules: readonly DraftRule[]): Writte
       write(`    borrow: { ${borrow.map((rule) => `${rule.kind}: ${amount(rule)}`).join(', ')} }`, borrow);
   }
   return { text: `${lines.join('\n')}\n`, rulesAt };
+}
+
+/** Whether two users would become one if the policy ignored case, as it does by default. */
+function dependsOnCase({ users }: Groups, rules: readonly DraftRule[]): boolean {
+  const names = new Set([
+    ...[...users.values()].flatMap((group) => [...group.names]),
+    ...rules.flatMap(({ selector }) => (selector?.by === 'user' ? selector.name : [])),
+  ]);
+  return new Set([...names].map(foldCase)).size < names.size;
 }
 
 function hasPatterns({ users, hosts }: Groups, rules: readonly DraftRule[]): boolean {
