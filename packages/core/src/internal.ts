@@ -70,6 +70,7 @@ export {
   administratorsVersion,
   bookingsVersion,
   directoryVersion,
+  foldedNamesVersion,
   frozenWaitVersion,
   incidentsVersion,
   leaseExtensionVersion,
@@ -91,6 +92,7 @@ export type { DirectoryViews } from './ledger/ledger.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
+export { policyUnder } from './ledger/state/indexed-policy.ts';
 export { holdOf } from './ledger/terms/lease-bounds.ts';
 export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
 export { supersededText } from './ledger/terms/superseded-licenses.ts';
@@ -133,8 +135,9 @@ export {
   verifyLoggedLicenses,
 } from './license/verify-license-set.ts';
 export { parseAddressRanges } from './policy/address-ranges.ts';
+export { keepsCase, withDefaultCase } from './policy/case-setting.ts';
 export { isMemberName } from './policy/check-document.ts';
-export { policyLimits, ruleText } from './policy/document.ts';
+export { ignoresUserCase, policyLimits, ruleText } from './policy/document.ts';
 export { foldCase } from './policy/fold-case.ts';
 export { type GroupChange, groupChangesInSteps, groupFields, groupKinds } from './policy/group-changes.ts';
 export { hostWarnings } from './policy/host-warnings.ts';
@@ -143,7 +146,7 @@ export { type LostRule, lostRules } from './policy/lost-rules.ts';
 export { doubtAbout } from './policy/name-doubts.ts';
 export { NameTable } from './policy/name-table.ts';
 export { hasWildcard, isPatternSubject, patternCount } from './policy/patterns.ts';
-export { priceOf } from './policy/prices.ts';
+export { isPriceOf, priceOf } from './policy/prices.ts';
 export { reorderedReservations } from './policy/reservation-order.ts';
 export { StaleRules } from './policy/stale-rules.ts';
 export type { UserGroup } from './policy/user-groups.ts';

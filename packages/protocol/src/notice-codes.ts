@@ -471,6 +471,13 @@ export const noticeCodes = {
       "A directory group's members are unknown, for example after restoring a backup that lacks them. Until the group is read, rules that exclude it apply to all users.",
     advice: 'Make sure that the leader can read the directory service, or remove the group from the policy.',
   },
+  KEYS_DIFFER_IN_CASE: {
+    severity: 'warning',
+    meaning:
+      'Some names that have personal keys differ only in case. Their keys stay separate, but rules, seats and reports count each pair as one user.',
+    advice:
+      'If they are one person, remove one of the keys. If they are two people, issue one of them a key under another name, or set `ignoreCase: false` in the policy.',
+  },
   KEYS_EXPIRING: {
     severity: 'warning',
     meaning: 'Some personal keys for the hosted license service expire within two weeks.',

@@ -22,11 +22,12 @@ import { ledgerLimits } from './contract/limits.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
-import type { AssignableView, GrantView, PoolView } from './contract/views.ts';
+import type { AssignableView, GrantView, NamedSeatView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger } from './ledger.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { isAllClosed } from './pools/closed-pools.ts';
+import { userKey } from './pools/holders.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
 import { locateUser, locationDependencies } from './queries/client-location.ts';
@@ -199,7 +200,8 @@ export function createLedger(
       return session === undefined ? [] : grantsOf(session).map(viewGrant);
     },
     grants: () => viewAll(state),
-    namedSeats: () => map(state.namedSeats.walk(), viewNamedSeat),
+    namedSeats: () => viewNamedSeats(state),
+    userKey: (user) => userKey(state, user),
     queueOf(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? [] : queuedCheckoutsOf(session).map(viewQueuedCheckout);
@@ -254,6 +256,11 @@ export function createLedger(
     leaseExtensionMs: () => state.leaseExtensionMs,
     endingHoldMs: ({ holdMs }) => holdMs + state.leases.extraHoldMs,
   };
+}
+
+/** A spare seat is shown like one that was never assigned: not at all. */
+function* viewNamedSeats(state: LedgerState): Generator<NamedSeatView> {
+  for (const seat of state.namedSeats.walk()) if (seat.user !== '') yield viewNamedSeat(seat);
 }
 
 function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError {

@@ -145,6 +145,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   installRefusal(
     texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
   ): Pick<LicError, 'code' | 'message'> | null;
+  /** The form of a user's name by which seats compare it: without case, unless the policy keeps it. */
+  userKey?(user: string): string;
   /** The groups of the policy in force that this user is a member of. */
   groupsOf(user: string): readonly string[];
   /** The verdict of a checkout's policy stage on one seat for `asker`, and the rules that match. Changes nothing. */

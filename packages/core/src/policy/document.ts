@@ -66,11 +66,16 @@ export interface PolicyDocument {
   readonly rules: readonly PolicyRule[];
   /** Case is ignored in the names of users and hosts, in rules and in groups. */
   readonly ignoreCase?: true;
+  /**
+   * Case is ignored in the names of users, as it is by default from ledger version 16 on. The active policy has this if
+   * its text does not set `ignoreCase`; the log never has it.
+   */
+  readonly ignoreUserCase?: true;
   /** `*` and `?` are wildcards in the names of users and hosts, in rules and in groups. */
   readonly patterns?: true;
   /** The site's own domains: for these, `DOMAIN\ann` and `ann@DOMAIN` are the user `ann`. */
   readonly domains?: readonly string[];
-  /** The prices for reports. No rule depends on them, so servers of every ledger version apply such a policy alike. */
+  /** The prices for reports. No rule depends on them. */
   readonly prices?: PriceList;
 }
 
@@ -113,6 +118,11 @@ export const policyLimits = {
   /** The longest duration in a rule: 366 days. */
   msMax: 366 * 86_400_000,
 } as const;
+
+/** Whether user names that differ only in case are equal. */
+export function ignoresUserCase({ ignoreCase, ignoreUserCase }: PolicyDocument): boolean {
+  return ignoreCase === true || ignoreUserCase === true;
+}
 
 /** Whether rules of this kind say who may borrow. */
 export function isBorrowerKind(kind: PolicyRule['kind']): boolean {

@@ -29,7 +29,7 @@ it('matches users and hosts case-insensitively', () => {
   expect([checkout('Ann', 'pc'), checkout('ANN', 'pc2')]).toEqual(['granted', 'MAX_REACHED']);
 });
 
-it('is case-sensitive without the key', () => {
+it('is case-sensitive if the key is false', () => {
   const fixture = new LedgerFixture(features);
   const exact = text.replace('ignoreCase: true', 'ignoreCase: false');
   expect(fixture.reply({ kind: 'policy', text: exact, document: parsePolicy(exact) })).toEqual({ kind: 'ok' });

@@ -1,5 +1,5 @@
 import { allSteps } from '../steps/all-steps.ts';
-import type { PolicyDocument } from './document.ts';
+import { ignoresUserCase, type PolicyDocument } from './document.ts';
 import { distinctNames, memberFolding } from './user-names.ts';
 
 /** The fields of a policy that hold groups, by the word with which rules name them. */
@@ -27,11 +27,14 @@ export function* groupChangesInSteps(
   before: PolicyDocument | undefined,
   after: PolicyDocument,
 ): Generator<void, GroupChange[]> {
-  const ignoresCase = before?.ignoreCase === true && after.ignoreCase === true;
+  const ignoresCase = {
+    group: before !== undefined && ignoresUserCase(before) && ignoresUserCase(after),
+    hostGroup: before?.ignoreCase === true && after.ignoreCase === true,
+  };
   function* groupsOf(document: PolicyDocument | undefined, kind: GroupKind) {
     const groups = new Map<string, ReadonlySet<string>>();
     if (document === undefined) return groups;
-    const fold = ignoresCase ? memberFolding(document, groupFields[kind]) : (name: string) => name;
+    const fold = ignoresCase[kind] ? memberFolding(document, groupFields[kind]) : (name: string) => name;
     for (const [name, members] of Object.entries(document[groupFields[kind]]))
       groups.set(name, yield* distinctNames(members, fold));
     return groups;

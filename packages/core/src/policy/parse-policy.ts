@@ -360,7 +360,10 @@ class PolicyReader {
 
   #price(name: string, node: Node | null, line: number): Price[] {
     const [feature, version, ...rest] = name.split(' ');
-    const [[key = '', value = null] = [], ...others] = isMap(node) ? this.#pairs(node) : [];
+    const pairs = isMap(node) ? this.#pairs(node) : [];
+    const [[key = '', value = null] = [], ...others] = pairs.filter(([one]) => one !== 'from');
+    const dated = pairs.find(([one]) => one === 'from');
+    const from = dated && this.#day(dated[1], dated[2]);
     const per = priceKeys.get(key);
     const amount = this.#number(value, line);
     if (!isPolicyName(feature) || rest.length > 0 || (version !== undefined && !versionPattern.test(version)))
@@ -369,8 +372,16 @@ class PolicyReader {
       this.#fail(line, 'expected one of perYear, perMonth and perUnit, for example "{ perYear: 4800 }".');
     else if (typeof amount !== 'number' || !(amount >= 0 && amount <= policyLimits.amountMax))
       this.#fail(line, `expected an amount from 0 to ${policyLimits.amountMax}, such as 4800 or 0.25.`);
-    else return [{ line, feature, ...(version === undefined ? {} : { version }), amount, per }];
+    else return [{ line, feature, ...(version === undefined ? {} : { version }), amount, per, ...(from && { from }) }];
     return [];
+  }
+
+  #day(node: Node | null, line: number): string | undefined {
+    const text = isScalar(node) ? (node.source ?? '') : '';
+    const ms = /^\d{4}-\d\d-\d\d$/.test(text) ? Date.parse(text) : Number.NaN;
+    if (ms >= 0 && new Date(ms).toISOString().startsWith(text)) return text;
+    this.#fail(line, 'expected the day from which the price applies, for example "from: 2027-01-31".');
+    return undefined;
   }
 
   #duration(node: Node | null, line: number): number | undefined {

@@ -1,6 +1,5 @@
 import { allSteps } from '../steps/all-steps.ts';
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
-import { foldCase } from './fold-case.ts';
 import { membershipsOf } from './name-table.ts';
 import { type CountedRule, newCounted, Reservations } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
@@ -123,8 +122,10 @@ export class PolicyIndex {
   }
 
   #folded(asker: Asker): Asker {
-    if (this.document.ignoreCase !== true) return asker;
-    return { ...asker, user: foldCase(asker.user), host: foldCase(asker.host) };
+    const { names } = this.#memberships.users;
+    const user = names.folded(asker.user);
+    const host = names.foldedHost(asker.host);
+    return user === asker.user && host === asker.host ? asker : { ...asker, user, host };
   }
 
   #evaluate(policy: FeaturePolicy, asker: Asker): Verdict {

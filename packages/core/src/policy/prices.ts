@@ -17,6 +17,8 @@ export interface Price {
    * metered feature. `unit` is per consumed unit of a metered feature.
    */
   readonly per: 'year' | 'month' | 'unit';
+  /** The UTC day from which the price applies, as `2027-01-31`. If absent, it applies once its policy is active. */
+  readonly from?: string;
 }
 
 /** The prices of a policy. Only reports use them: the ledger stores them without reading them. */
@@ -34,7 +36,8 @@ export function priceOf({ features }: PriceList, pool: Required<Priced>): Price 
   return prices.find(({ version }) => version !== undefined) ?? prices[0];
 }
 
-function isPriceOf(price: Priced, { feature, version }: Required<Priced>): boolean {
+/** Whether a price is that of the version, or of its whole feature. */
+export function isPriceOf(price: Priced, { feature, version }: Required<Priced>): boolean {
   return price.feature === feature && (price.version === undefined || compareVersions(price.version, version) === 0);
 }
 

@@ -1,4 +1,4 @@
-import type { PolicyDocument } from './document.ts';
+import { ignoresUserCase, type PolicyDocument } from './document.ts';
 import { foldCase } from './fold-case.ts';
 import { isQualified, splitUser, withoutQualifiers } from './user-domains.ts';
 
@@ -7,13 +7,15 @@ const none: readonly never[] = [];
 /** How a policy reads the names of users, under its `ignoreCase` and `domains`. */
 export class UserNames {
   readonly #ignoresCase: boolean;
+  readonly #ignoresHostCase: boolean;
   readonly #domains: readonly string[];
   readonly #excludesAnyDomain: () => boolean;
 
   /** @param excludesAnyDomain False under ledger versions whose exclusions match only the exact name. */
-  constructor({ ignoreCase, domains = [] }: PolicyDocument, excludesAnyDomain = () => true) {
-    this.#ignoresCase = ignoreCase === true;
-    this.#domains = domains.map(foldCase);
+  constructor(document: PolicyDocument, excludesAnyDomain = () => true) {
+    this.#ignoresCase = ignoresUserCase(document);
+    this.#ignoresHostCase = document.ignoreCase === true;
+    this.#domains = (document.domains ?? []).map(foldCase);
     this.#excludesAnyDomain = excludesAnyDomain;
   }
 
@@ -22,11 +24,21 @@ export class UserNames {
     return this.#ignoresCase ? foldCase(user) : user;
   }
 
+  /** The same for a host, whose case is ignored only with `ignoreCase: true`. */
+  foldedHost(host: string): string {
+    return this.#ignoresHostCase ? foldCase(host) : host;
+  }
+
   /** The one name of a person: folded, and without a listed domain. `EXAMPLE\*` stays, since `*` means everybody. */
   canonical(user: string): string {
+    return this.folded(this.withoutOwnDomain(user));
+  }
+
+  /** Like {@link UserNames.canonical}, with the case as it is. */
+  withoutOwnDomain(user: string): string {
     const parts = this.#domains.length === 0 ? undefined : splitUser(user);
     const isListed = parts !== undefined && parts.login !== '*' && this.#domains.includes(foldCase(parts.domain));
-    return this.folded(isListed ? parts.login : user);
+    return isListed ? parts.login : user;
   }
 
   /** Further names whose exclusions apply to the user. Their other rules do not, since `LAPTOP\ann` need not be Ann. */
@@ -51,7 +63,7 @@ export class UserNames {
 /** The function that gives a member of these groups its canonical name. */
 export function memberFolding(document: PolicyDocument, field: 'groups' | 'hostGroups'): (name: string) => string {
   const names = new UserNames(document);
-  return field === 'groups' ? (name) => names.canonical(name) : (name) => names.folded(name);
+  return field === 'groups' ? (name) => names.canonical(name) : (name) => names.foldedHost(name);
 }
 
 /** Folds one name in each step. */
@@ -69,7 +81,7 @@ export function* distinctNames(
 
 /** The policy with the canonical names of users and hosts, in rules and in groups. */
 export function foldDocument(document: PolicyDocument): PolicyDocument {
-  if (document.ignoreCase !== true && document.domains === undefined) return document;
+  if (!ignoresUserCase(document) && document.domains === undefined) return document;
   const fold = { user: memberFolding(document, 'groups'), host: memberFolding(document, 'hostGroups') };
   const groups = (all: PolicyDocument['groups'], by: keyof typeof fold) =>
     Object.fromEntries(Object.entries(all).map(([name, members]) => [name, [...new Set(members.map(fold[by]))]]));

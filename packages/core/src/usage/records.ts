@@ -100,7 +100,7 @@ export type UsageRecord =
   | ({ readonly kind: 'lingered' } & RecordedSeats)
   /** A reload moved seats from one version to another. The two records follow each other, one for each pool. */
   | ({ readonly kind: 'movedOut' } & RecordedSeats)
-  | ({ readonly kind: 'movedIn' } & RecordedSeats)
+  | ({ readonly kind: 'movedIn'; readonly share?: string } & RecordedSeats)
   | ({
       readonly kind: 'borrowed';
       readonly until: string;

@@ -44,7 +44,7 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   lingering: { ...seats, until: 1 },
   lingered: seats,
   movedOut: seats,
-  movedIn: seats,
+  movedIn: { ...seats, share: 1 },
   borrowed: { ...seats, until: 1, share: 1, project: 1 },
   borrowEnded: { ...seats, since: 1, reason: 1 },
   consumed: { ...asked, left: 1, overdraft: 1, inGrace: 1, request: 1, project: 1 },

@@ -89,9 +89,13 @@ async function userRemove(
   issuer: Issuer,
 ): Promise<OutcomeOf<'userRemove'>> {
   const keys = personalKeysIn(context);
-  const removed = keysOfNames(keys, names).map(({ name }) => name);
-  const unknown = names.filter((name) => keys.personalKeysOf(name).length === 0);
+  const before = keysOfNames(keys, names);
+  const found = names.map((name) => ({ name, held: keys.personalKeysOf(name) }));
   await context.commit({ kind: 'userRemove', names });
+  // A name that could mean several spellings removes none of them.
+  const isRemoved = ({ key }: { readonly key: string }) => keys.personalKeyBy(key)?.standing === 'removed';
+  const removed = before.filter(isRemoved).map(({ name }) => name);
+  const unknown = found.filter(({ held }) => !held.some(isRemoved)).map(({ name }) => name);
   await keepAtHost(issuer);
   // Equal names share one object.
   const holdings = [...new Set(keys.holdingsOfUsers(removed).values())];

@@ -15,6 +15,7 @@ const adviceByCode: Readonly<Record<string, string>> = {
 
 /** Only hosted servers have these notices, so their own advice fits. */
 const hostedCodes: ReadonlySet<string> = new Set([
+  'KEYS_DIFFER_IN_CASE',
   'KEYS_EXPIRING',
   'KEYS_RESTORED',
   'LICENSE_EXCEEDED',

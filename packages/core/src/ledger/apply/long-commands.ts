@@ -1,4 +1,7 @@
-import type { LedgerCommand } from '../commands/commands.ts';
+import { ignoresUserCase } from '../../policy/document.ts';
+import type { LedgerCommand, PolicyCommand } from '../commands/commands.ts';
+import { foldedNamesVersion } from '../contract/ledger-versions.ts';
+import { policyUnder } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 
 /** The records that a command can visit in a small part of a round. */
@@ -12,7 +15,9 @@ export function mayTakeLong(state: LedgerState, command: LedgerCommand): boolean
 function recordsVisited(state: LedgerState, command: LedgerCommand): number {
   switch (command.kind) {
     case 'policy':
-      return state.licensed.length + state.queuedCheckouts.size;
+      return state.licensed.length + state.queuedCheckouts.size + (changesCase(state, command) ? regrouped(state) : 0);
+    case 'raiseVersion':
+      return state.licensed.length + state.queuedCheckouts.size + regrouped(state);
     case 'members':
       return state.licensed.length + state.queuedCheckouts.size + state.grants.size + state.borrows.size;
     case 'revoke':
@@ -21,4 +26,12 @@ function recordsVisited(state: LedgerState, command: LedgerCommand): number {
     default:
       return 0;
   }
+}
+
+function changesCase({ version, foldsUsers }: LedgerState, { document, text }: PolicyCommand): boolean {
+  return version >= foldedNamesVersion && foldsUsers !== ignoresUserCase(policyUnder(version, document, text));
+}
+
+function regrouped({ grants, borrows, lingers, namedSeats }: LedgerState): number {
+  return grants.size + borrows.size + lingers.size + namedSeats.size;
 }

@@ -5,7 +5,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import { nameOf, noSeatText } from '../denials/named-user-denials.ts';
-import { noteOffer } from '../pools/holders.ts';
+import { isSameUser, noteOffer } from '../pools/holders.ts';
 import { chooseSeat, type NoSeat, nameSeat } from '../pools/named-seat-assignment.ts';
 import { holderOfUser, isNamed, type NamedPool, seatOf } from '../pools/named-users.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -28,7 +28,8 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   if ('code' in pool) return pool;
   const { free, user } = command;
   const hasSeat = user !== undefined && seatOf(pool, user) !== undefined;
-  const given = free === undefined || free === user ? undefined : seatOf(pool, free);
+  const given =
+    free === undefined || (user !== undefined && isSameUser(pool, free, user)) ? undefined : seatOf(pool, free);
   // If the new user already has a seat, the command is a repeat, and is not rejected.
   if (free !== undefined && given === undefined && !hasSeat)
     return rejected('NOT_NAMED', `${free} has no seat of ${nameOf(pool)}. "lic name" lists the named users.`);
@@ -71,9 +72,9 @@ function namedPoolOf(
 }
 
 /** The user's first borrow from the pool. */
-function borrowOf({ firstBorrow }: NamedPool, user: string): Borrow | undefined {
-  let borrow = firstBorrow;
-  while (borrow !== undefined && borrow.user !== user) borrow = borrow.next;
+function borrowOf(pool: NamedPool, user: string): Borrow | undefined {
+  let borrow = pool.firstBorrow;
+  while (borrow !== undefined && !isSameUser(pool, borrow.user, user)) borrow = borrow.next;
   return borrow;
 }
 
@@ -84,5 +85,6 @@ function freeSeat(state: LedgerState, pool: NamedPool, seat: NamedSeat): void {
   pool.names.freed.add(seat);
   state.events.push({ kind: 'seatFreed', seat: viewNamedSeat(seat) });
   for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next)
-    if (grant.session.user === seat.user) makeEnding(state, grant, 'revoked', 'the seat is for another user');
+    if (isSameUser(pool, grant.session.user, seat.user))
+      makeEnding(state, grant, 'revoked', 'the seat is for another user');
 }

@@ -86,6 +86,8 @@ describe('a personal key', () => {
     add(fixture, 'Ann', 'ann-2', { replace: true });
     expect(ledger.personalKeys().map(({ name, key }) => `${name} ${key}`)).toEqual(['ANN earlier', 'ann ann-2']);
     fixture.run({ kind: 'userRemove', names: ['ann@site'] });
+    expect(ledger.personalKeys().map(({ name }) => name)).toEqual(['ANN']);
+    fixture.run({ kind: 'userRemove', names: ['Ann'] });
     expect(ledger.personalKeys()).toEqual([]);
   });
 });

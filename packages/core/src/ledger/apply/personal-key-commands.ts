@@ -58,7 +58,7 @@ function rejectKeys(table: PersonalKeyTable, due: UserAddCommand['users']): Ledg
 export function applyUserRemove(state: LedgerState, { names }: UserRemoveCommand): LedgerReply {
   const table = state.personalKeys;
   const removed = new Set<string>();
-  for (const stored of new Set(names.flatMap((name) => table.of(name)))) {
+  for (const stored of new Set(names.flatMap((name) => table.removedWith(name)))) {
     table.set({ ...stored, status: 'removed' });
     removed.add(stored.name);
     state.events.push({ kind: 'personalKey', change: 'removed', name: stored.name, key: stored.key });

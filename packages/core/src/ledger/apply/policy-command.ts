@@ -9,6 +9,7 @@ import { useReservations } from '../pools/lingering.ts';
 import type { IndexedPolicy } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
+import { regroupUsers } from '../terms/regroup-users.ts';
 import { sweep } from '../terms/sweep.ts';
 import { dropUnnamedGroups } from './members-command.ts';
 
@@ -17,8 +18,12 @@ import { dropUnnamedGroups } from './members-command.ts';
  * applied between its steps. It is O(grants) of the features that rules count: a policy changes rarely, and keeping
  * tallies that no rule needs would slow every checkout.
  */
-export function* preparePolicy(state: LedgerState, { text, document }: PolicyCommand): Generator<void, IndexedPolicy> {
-  const next = yield* state.indexPolicy(text, JSON.stringify(document));
+export function preparePolicy(state: LedgerState, { text, document }: PolicyCommand): Generator<void, IndexedPolicy> {
+  return indexAndCount(state, text, JSON.stringify(document));
+}
+
+function* indexAndCount(state: LedgerState, text: string, json: string): Generator<void, IndexedPolicy> {
+  const next = yield* state.indexPolicy(text, json);
   for (const grant of countedGrants({ policy: next.index, pools: state.pools })) {
     changeTallies(next.index, grant, 'add');
     yield;
@@ -36,15 +41,31 @@ export function* preparePolicy(state: LedgerState, { text, document }: PolicyCom
 
 /**
  * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
- * that the policy excludes or makes hopeless are denied. After {@link preparePolicy}, it is O(pools + queue entries).
+ * that the policy excludes or makes hopeless are denied. After {@link preparePolicy}, it is O(pools + queue entries),
+ * unless it changes `ignoreCase`.
  */
 export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
-  state.adoptPolicy(state.nextPolicy ?? allSteps(preparePolicy(state, command)));
-  for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
-  // `fitPools` also sorts the queues by priority.
-  fitPools(state, state.license!, state.settings!);
-  sweep(state, ledgerLimits.endsPerCommandMax);
+  adopt(state, state.nextPolicy ?? allSteps(preparePolicy(state, command)));
+  followPolicy(state);
   state.events.push({ kind: 'policyChanged' });
   dropUnnamedGroups(state, command.document);
   return ok;
+}
+
+/** Begins to ignore case by default, under the stored policy or without one. */
+export function applyDefaultCase(state: LedgerState): void {
+  if (state.policyJson !== '') adopt(state, allSteps(indexAndCount(state, state.policyText, state.policyJson)));
+  followPolicy(state);
+}
+
+function adopt(state: LedgerState, policy: IndexedPolicy): void {
+  state.adoptPolicy(policy);
+  for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
+}
+
+function followPolicy(state: LedgerState): void {
+  regroupUsers(state);
+  // `fitPools` also sorts the queues by priority.
+  fitPools(state, state.license!, state.settings!);
+  sweep(state, ledgerLimits.endsPerCommandMax);
 }

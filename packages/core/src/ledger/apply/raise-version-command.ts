@@ -2,6 +2,7 @@ import { isQualified } from '../../policy/user-domains.ts';
 import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import type { RaiseVersionCommand } from '../commands/commands.ts';
 import {
+  foldedNamesVersion,
   frozenWaitVersion,
   knowsVersion,
   nameMatchingVersion,
@@ -18,6 +19,7 @@ import { noteSuperseded } from '../terms/superseded-licenses.ts';
 import { sweep } from '../terms/sweep.ts';
 import { beginSteps } from '../terms/time-steps.ts';
 import { recounting } from './members-command.ts';
+import { applyDefaultCase } from './policy-command.ts';
 
 /** Adapts the existing state to the rules of a ledger version, when a raise reaches or passes that version. */
 interface UpgradeStep {
@@ -36,6 +38,7 @@ const upgradeSteps: readonly UpgradeStep[] = [
   { version: supersededVersion, run: noteSuperseded },
   { version: termsVersion, run: beginUsageRecord },
   { version: timeStepsVersion, run: beginSteps },
+  { version: foldedNamesVersion, run: applyDefaultCase },
 ];
 
 /** Activates a newer ledger version, which may be several versions ahead. */

@@ -3,7 +3,7 @@ import { formatMemberChanges } from '../../usage/member-changes.ts';
 import type { RecordedSeats, UsageRecord } from '../../usage/records.ts';
 import { borrowBy } from '../borrows/borrow-records.ts';
 import type { LedgerEvent } from '../contract/events.ts';
-import { ownSeatBorrowsVersion, recordedProjectsVersion } from '../contract/ledger-versions.ts';
+import { foldedNamesVersion, ownSeatBorrowsVersion, recordedProjectsVersion } from '../contract/ledger-versions.ts';
 import type { GrantView, SeatsTaken } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
@@ -64,7 +64,10 @@ const recordOf: Recording = {
   lingering: ({ kind, grant }, state) => ({ ...seatsOf(kind, grant, state), until: instant(grant.untilMs!) }),
   lingered: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   movedOut: ({ kind, grant, pool }, state) => seatsOf(kind, grant, state, pool),
-  movedIn: ({ kind, grant }, state) => seatsOf(kind, grant, state),
+  movedIn: ({ kind, grant }, state) => ({
+    ...seatsOf(kind, grant, state),
+    ...(grant.share !== undefined && state.version >= foldedNamesVersion && { share: grant.share }),
+  }),
   borrowed: ({ kind, grant }, state) => ({
     ...seatsOf(kind, grant, state),
     until: instant(grant.untilMs!),

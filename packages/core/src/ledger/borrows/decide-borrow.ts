@@ -2,6 +2,7 @@ import { isAwaited } from '../bookings/joint-bookings.ts';
 import { unreservedFor } from '../checkout/seat-search.ts';
 import type { BorrowCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
+import { namedBorrowsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { deny, policyRule, seatFacts } from '../denials/deny.ts';
 import { denyUnlicensedSeats, requestedFeature } from '../denials/license-denials.ts';
@@ -83,6 +84,7 @@ function optionsOf(
   sources: readonly Source[],
   claim: Claimant,
 ): readonly Option[] {
+  const countsNamedSeatOnce = sources.length === 1 || state.version >= namedBorrowsVersion;
   return sources.map((source) => {
     const { pool, covered } = source;
     const count = command.count * (covered?.price ?? 1);
@@ -91,7 +93,7 @@ function optionsOf(
         source,
         count,
         needed: count,
-        share: sources.length === 1 ? useOf(pool, claim.session.user) : undefined,
+        share: countsNamedSeatOnce ? useOf(pool, claim.session.user) : undefined,
       };
     const own = ownSeatsIn(state, pool, claim, count);
     return { source, count, needed: Math.max(0, count - own.count), share: own.share };

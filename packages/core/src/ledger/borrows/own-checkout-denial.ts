@@ -2,6 +2,7 @@ import type { Denial } from '../contract/denial.ts';
 import { storedExplanation } from '../contract/denial-wording.ts';
 import { ownSeatBorrowsVersion } from '../contract/ledger-versions.ts';
 import type { Claimant } from '../pools/claims.ts';
+import { isSameUser } from '../pools/holders.ts';
 import { isNamed } from '../pools/named-users.ts';
 import { holdersSearchedMax } from '../pools/pools.ts';
 import { grantsOf } from '../sessions/sessions.ts';
@@ -62,7 +63,7 @@ function ownGrantIn({ pool }: Source, session: Session): Grant | undefined {
   const searched = grantsOf(session).filter((grant) => grant.pool === pool);
   let grant = pool.lastGrant;
   for (let seen = 0; grant !== undefined && seen < holdersSearchedMax; seen++, grant = grant.previous)
-    if (grant.session.user === session.user && session.user !== '') searched.push(grant);
+    if (isSameUser(pool, grant.session.user, session.user) && session.user !== '') searched.push(grant);
   const checkouts = searched.filter(({ booked }) => booked === undefined);
   return checkouts.find((one) => one.session.host === session.host) ?? checkouts[0];
 }

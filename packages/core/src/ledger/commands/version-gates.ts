@@ -1,8 +1,10 @@
 import { isBorrowerKind, type PolicyDocument } from '../../policy/document.ts';
+import type { Price } from '../../policy/prices.ts';
 import {
   acknowledgementsVersion,
   administratorsVersion,
   borrowersVersion,
+  datedPricesVersion,
   directoryVersion,
   frozenWaitVersion,
   ignoreCaseVersion,
@@ -40,6 +42,7 @@ interface VersionGate {
 
 /** The gates of the keys of a policy. */
 const policyKeyGates: readonly VersionGate[] = [
+  policyKey('from', datedPricesVersion, hasDatedPrice),
   policyKey('patterns', nameMatchingVersion, ({ patterns }) => patterns === true),
   policyKey('domains', nameMatchingVersion, ({ domains }) => domains !== undefined),
   policyKey('directory', directoryVersion, ({ directoryGroups }) => directoryGroups !== undefined),
@@ -201,6 +204,12 @@ function policyKey(key: string, version: number, isSet: (policy: PolicyDocument)
     covers: (command) => command.kind === 'policy' && isSet(command.document),
     sentence: (_, active) => `"${key}" needs ledger version ${version}: ${active} is in force.`,
   };
+}
+
+/** The codec does not check prices, which the ledger only stores. */
+function hasDatedPrice({ prices }: PolicyDocument): boolean {
+  const features: unknown = prices?.features;
+  return Array.isArray(features) && features.some((price?: Partial<Price> | null) => price?.from !== undefined);
 }
 
 function firstBorrowerKind({ rules }: PolicyDocument): string | undefined {

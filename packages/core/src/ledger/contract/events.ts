@@ -22,7 +22,8 @@ export type LedgerEvent =
   | { readonly kind: 'lingering'; readonly grant: GrantView }
   | { readonly kind: 'lingered'; readonly grant: GrantView }
   /**
-   * A reload moved seats to another version; `movedIn` follows. `pool` has the counts of their former pool after the
+   * A reload moved seats to another version, or a use joined its user's other named seat; `movedIn` follows.
+   * `pool` has the counts of their former pool after the
    * move.
    */
   | {

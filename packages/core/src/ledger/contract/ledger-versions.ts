@@ -100,6 +100,10 @@ export const recordedRequestsVersion = 16;
 
 /** User names are compared without case, unless the policy says `ignoreCase: false`. */
 export const foldedNamesVersion = 16;
+/** A `max` rule counts a named seat once if its user borrows it, also where several pools could lend the feature. */
+export const namedBorrowsVersion = 16;
+/** A price may name the day from which it applies. Earlier releases can't parse such a policy for their reports. */
+export const datedPricesVersion = 16;
 
 /** The server that replaces a drained server is drained too. */
 export const inheritedDrainVersion = 16;

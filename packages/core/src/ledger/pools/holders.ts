@@ -1,5 +1,6 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { SharingField } from '../../license/sharing.ts';
+import { foldCase } from '../../policy/fold-case.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';
 import type { Claim, Claimant } from './claims.ts';
@@ -13,11 +14,33 @@ export function holderKey(pool: Pool, claim: Claimant): string | undefined {
   if (claim.isBooking === true) return undefined;
   const { sharedBy } = pool;
   if (sharedBy.length > 0) {
-    const values = sharedBy.map((field) => namedIn(field, claim));
+    const values = sharedBy.map((field) => namedIn(pool, field, claim));
     // A client that leaves out one of the fields shares with nobody.
     if (!values.includes('')) return JSON.stringify([sharedBy, pool.sharersMax, ...values]);
   }
-  return pool.lingerMs > 0 || pool.minimumMs > 0 ? ownKey(claim) : undefined;
+  return pool.lingerMs > 0 || pool.minimumMs > 0 ? ownKey(pool, claim.session) : undefined;
+}
+
+/** The form of a name that is the same for all spellings of one user. `scope` is a pool, or the ledger. */
+export function userKey(scope: Pick<Pool, 'foldsUsers'>, user: string): string {
+  return scope.foldsUsers ? foldCase(user) : user;
+}
+
+export function isSameUser(scope: Pick<Pool, 'foldsUsers'>, one: string, other: string): boolean {
+  return one === other || (scope.foldsUsers && foldCase(one) === foldCase(other));
+}
+
+/** The user in a holder's key. Undefined if its seats are not shared by user. */
+export function userInKey(key: string): string | undefined {
+  const parts = JSON.parse(key) as readonly string[];
+  if (!isSharedKey(key)) return parts[0];
+  return key.startsWith('[["user"') ? parts[2] : undefined;
+}
+
+/** The key with another user in it, if it has one. */
+export function keyWithUser(key: string, user: string): string {
+  if (userInKey(key) === undefined) return key;
+  return JSON.stringify((JSON.parse(key) as readonly unknown[]).with(isSharedKey(key) ? 2 : 0, user));
 }
 
 /** Whether seats under this key are shared. */
@@ -98,14 +121,15 @@ function newHolder(): Holder {
   };
 }
 
-function ownKey({ session }: Claimant): string {
-  return JSON.stringify([session.user, session.host]);
+/** The key of lingering seats that are not shared. */
+export function ownKey(pool: Pool, { user, host }: Pick<Claimant['session'], 'user' | 'host'>): string {
+  return JSON.stringify([userKey(pool, user), host]);
 }
 
-function namedIn(field: SharingField, { session, display, shareKey }: Claimant): string {
+function namedIn(pool: Pool, field: SharingField, { session, display, shareKey }: Claimant): string {
   switch (field) {
     case 'user':
-      return session.user;
+      return userKey(pool, session.user);
     case 'host':
       return session.host;
     case 'display':

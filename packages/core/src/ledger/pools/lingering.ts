@@ -6,7 +6,7 @@ import { kinds } from '../state/record-kinds.ts';
 import { viewLinger } from '../state/record-views.ts';
 import type { Borrow, DeferredLinger, Grant, Linger, Pool } from '../state/records.ts';
 import type { Claimant } from './claims.ts';
-import { dropUnusedHolder, holderKey, holderOf, noteOffer } from './holders.ts';
+import { dropUnusedHolder, holderKey, holderOf, noteOffer, ownKey } from './holders.ts';
 
 /** The grant or borrow that had the seats. */
 type Returned = Pick<Grant, 'serial' | 'pool' | 'share' | 'sinceMs' | 'booking' | 'display' | 'address'> &
@@ -16,7 +16,7 @@ type Returned = Pick<Grant, 'serial' | 'pool' | 'share' | 'sinceMs' | 'booking' 
 export function linger(state: LedgerState, grant: Returned, seats: number, untilMs: number): void {
   const { pool, session, display, address } = grant;
   const { user, host, project, product } = session;
-  const key = grant.share?.key ?? JSON.stringify([user, host]);
+  const key = grant.share?.key ?? ownKey(pool, session);
   const record = newLinger({
     serial: state.nextSerial(),
     pool,

@@ -1,7 +1,9 @@
+import { foldedNamesVersion } from '../contract/ledger-versions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewNamedSeat } from '../state/record-views.ts';
 import type { NamedSeat, Pool, Source } from '../state/records.ts';
 import type { Claim, Part } from './claims.ts';
+import { userInKey, userKey } from './holders.ts';
 import {
   changesIn,
   isNamed,
@@ -10,6 +12,7 @@ import {
   namedCount,
   newNamedSeat,
   noteChange,
+  reindexNamedSeats,
   seatOf,
   useOf,
 } from './named-users.ts';
@@ -60,8 +63,12 @@ function isReady(state: LedgerState, pool: NamedPool, user: string, seat: NamedS
 }
 
 /** Whether the previous user still uses the seat (I3). */
-function isLeaving(state: LedgerState, { leaving }: NamedSeat): boolean {
-  return leaving > 0 && state.shares.get(leaving) !== undefined;
+function isLeaving(state: LedgerState, { pool, leaving }: NamedSeat): boolean {
+  const share = leaving > 0 ? state.shares.get(leaving) : undefined;
+  if (share === undefined || state.version < foldedNamesVersion) return share !== undefined;
+  // A user who had two seats under two spellings keeps one. Whichever use is left then runs on that seat.
+  const user = userInKey(share.key)!;
+  return seatOf(pool, user) === undefined || useOf(pool, user) !== share;
 }
 
 /** The seat for a user who has none. `seat` is undefined for a seat that was never assigned. */
@@ -77,22 +84,27 @@ export interface SeatChoice {
 export type NoSeat = 'taken' | 'leaving' | 'changesUsed';
 
 /**
- * Chooses a seat for a user who has none: their own former seat, else one that was never assigned, else a freed one.
- * Only the last case counts as a change. A seat remembers its user, so freeing it first does not evade the limit.
- * `given` is the seat that is freed for this user; without it, a seat that is usable at once is chosen.
+ * Chooses a seat for a user who has none: their own former seat, else one that was never assigned or is spare, else a
+ * freed one. Only the last case counts as a change. A seat remembers its user, so freeing it first does not evade the
+ * limit. `given` is the seat that is freed for this user; without it, a seat that is usable at once is chosen.
  */
 export function chooseSeat(state: LedgerState, pool: NamedPool, user: string, given?: NamedSeat): SeatChoice | NoSeat {
   const { names, count } = pool;
   // Users without a name can't be distinguished.
   if (user === '' || namedCount(pool) - (given === undefined ? 0 : 1) >= count) return 'taken';
-  const own = names.byUser.get(user);
+  const own = names.byUser.get(userKey(pool, user));
   if (own !== undefined) return { seat: own, isChange: false };
   const use = useOf(pool, user);
   if (use !== undefined && names.leaving.has(use.serial)) return 'leaving';
   if (names.seats.size < count) return { seat: undefined, isChange: false };
-  if (changesIn(pool, names.terms.per, state.timeMs) >= names.terms.changesMax) return 'changesUsed';
-  const seat = given ?? firstVacated(state, pool);
-  return seat === undefined ? 'leaving' : { seat, isChange: true };
+  const spares = [...names.spare.walk()];
+  const spare = spares.find((one) => !isLeaving(state, one));
+  if (spare !== undefined) return { seat: spare, isChange: false };
+  const mayChange = changesIn(pool, names.terms.per, state.timeMs) < names.terms.changesMax;
+  const seat = mayChange ? (given ?? firstVacated(state, pool)) : undefined;
+  if (seat !== undefined) return { seat, isChange: true };
+  if (spares.length > 0) return { seat: spares[0], isChange: false };
+  return mayChange ? 'leaving' : 'changesUsed';
 }
 
 /** The first freed seat that nobody uses any more. */
@@ -112,6 +124,7 @@ export function nameSeat(state: LedgerState, pool: NamedPool, user: string, { se
   }
   const from = isChange ? { from: named.user } : {};
   if (isChange) changeUser(state, pool, named, user);
+  else if (named.user === '') takeSpare(state, pool, named, user);
   state.events.push({ kind: 'seatNamed', seat: viewNamedSeat(named), ...from });
 }
 
@@ -123,21 +136,32 @@ function addSeat(state: LedgerState, pool: NamedPool, user: string): NamedSeat {
   return seat;
 }
 
+/** The seat may be the one that stores the period's count of changes, so it gets that count as it is. */
+function takeSpare(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: string): void {
+  seat.user = user;
+  seat.change = changesIn(pool, pool.names.terms.per, state.timeMs);
+  seat.sinceMs = state.timeMs;
+  reindexNamedSeats(pool);
+}
+
 function changeUser(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: string): void {
   const { byUser, terms, leaving } = pool.names;
   const use = useOf(pool, seat.user);
+  // After a merge of spellings, another seat may wait for the same share.
+  const mayBeAwaitedTwice = state.version >= foldedNamesVersion && state.shares.get(seat.leaving) !== undefined;
   // If the previous user never used the seat, that user's predecessor may still be using it.
   if (use !== undefined) {
     leaving.delete(seat.leaving);
     seat.leaving = use.serial;
     leaving.add(seat.leaving);
   }
-  byUser.delete(seat.user);
-  byUser.set(user, seat);
+  byUser.delete(userKey(pool, seat.user));
+  byUser.set(userKey(pool, user), seat);
   seat.user = user;
   seat.change = changesIn(pool, terms.per, state.timeMs) + 1;
   seat.sinceMs = state.timeMs;
   noteChange(seat);
+  if (mayBeAwaitedTwice) reindexNamedSeats(pool);
 }
 
 /** Assigns an available seat on a user's first use of the pool, so that no setup is needed. */

@@ -4,6 +4,7 @@ import type { NamedTerms } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { Holder, NamedSeat, NamedSeats, Pool, Share } from '../state/records.ts';
+import { userKey } from './holders.ts';
 
 /** A pool with named users under the license in force. */
 export type NamedPool = Pool & { readonly names: NamedSeats & { terms: NamedTerms } };
@@ -19,6 +20,7 @@ export function newNames(): NamedSeats {
     terms: undefined,
     seats: new RecordTable<NamedSeat>(),
     byUser: new Map(),
+    spare: new RecordTable<NamedSeat>(),
     freed: new RecordTable<NamedSeat>(),
     leaving: new Set(),
     changedMs: 0,
@@ -34,10 +36,18 @@ export function newNamedSeat(fields: FieldsOf<'namedSeat'>): NamedSeat {
 export function linkNamedSeat(seat: NamedSeat): void {
   const { names } = seat.pool;
   names.seats.add(seat);
-  names.byUser.set(seat.user, seat);
+  if (seat.user === '') names.spare.add(seat);
+  else names.byUser.set(userKey(seat.pool, seat.user), seat);
   if (seat.isFree) names.freed.add(seat);
   if (seat.leaving > 0) names.leaving.add(seat.leaving);
   noteChange(seat);
+}
+
+/** Rebuilds the indexes of a pool's named seats, as a snapshot would restore them (I9). */
+export function reindexNamedSeats(pool: Pool): void {
+  const { terms, seats } = pool.names;
+  pool.names = { ...newNames(), terms };
+  for (const seat of seats.walk()) linkNamedSeat(seat);
 }
 
 /**
@@ -51,8 +61,8 @@ export function noteChange({ pool: { names }, sinceMs, change }: NamedSeat): voi
 }
 
 /** The seat that is assigned to this user. */
-export function seatOf({ names }: Pool, user: string): NamedSeat | undefined {
-  const seat = names.byUser.get(user);
+export function seatOf(pool: Pool, user: string): NamedSeat | undefined {
+  const seat = pool.names.byUser.get(userKey(pool, user));
   return seat?.isFree === true ? undefined : seat;
 }
 
@@ -76,10 +86,14 @@ export function useOf(pool: Pool, user: string): Share | undefined {
   return holderOfUser(pool, user)?.open.first();
 }
 
-/**
- * The holder for a named user, under the key that `holderKey` gives. The key omits the limit of simultaneous uses, so
- * that the seat stays the same if a license changes that limit.
- */
 export function holderOfUser(pool: Pool, user: string): Holder | undefined {
-  return pool.holders.get(JSON.stringify([['user'], 0, user]));
+  return pool.holders.get(namedKey(pool, user));
+}
+
+/**
+ * The key that `holderKey` gives for a named user. It omits the limit of simultaneous uses, so that the seat stays the
+ * same if a license changes that limit.
+ */
+export function namedKey(pool: Pool, user: string): string {
+  return JSON.stringify([['user'], 0, userKey(pool, user)]);
 }

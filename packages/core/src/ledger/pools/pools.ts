@@ -32,6 +32,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     expiresAtMs: Number.POSITIVE_INFINITY,
     supportEndMs: Number.POSITIVE_INFINITY,
     sharedBy: [],
+    foldsUsers: false,
     sharersMax: 0,
     lingerMs: 0,
     minimumMs: 0,

@@ -1,3 +1,4 @@
+import { foldedNamesVersion } from '../contract/ledger-versions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Holder, Pool, Share } from '../state/records.ts';
 import type { Claimant } from './claims.ts';
@@ -49,8 +50,11 @@ export function vacate(state: LedgerState, seats: Pick<Grant, 'pool' | 'share' |
  * checkouts of the feature are examined.
  */
 function noteNamedOffers(state: LedgerState, pool: Pool, share: Share | undefined): void {
-  const isAwaited = pool.inUse >= pool.count || (share !== undefined && pool.names.leaving.has(share.serial));
-  if (share !== undefined) noteOffer(state, pool.holders.get(share.key)!);
+  const own = share && pool.holders.get(share.key)!;
+  const hasTwoSeats = state.version >= foldedNamesVersion && own !== undefined && own.shares > 1;
+  const isAwaited =
+    pool.inUse >= pool.count || hasTwoSeats || (share !== undefined && pool.names.leaving.has(share.serial));
+  if (own !== undefined) noteOffer(state, own);
   if (!isAwaited) return;
   for (const entry of state.features.get(pool.featureName)?.queue.checkouts ?? []) {
     const key = holderKey(pool, entry);

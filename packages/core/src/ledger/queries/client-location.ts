@@ -2,6 +2,7 @@ import { type Asker, type PolicyRule, type RuleView, viewRule } from '../../poli
 import type { PolicyIndex } from '../../policy/policy-index.ts';
 import { dimensionOf } from '../../policy/rule-subjects.ts';
 import type { DenialCode } from '../contract/denial-codes.ts';
+import { userKey } from '../pools/holders.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { explainPolicy, presentSources } from './policy-explanation.ts';
 
@@ -32,10 +33,10 @@ export function* locateUser(
   asker: ClientLocation & Pick<Asker, 'user'>,
 ): Generator<void, ClientLocation | undefined> {
   const names = state.userGroups?.names;
-  const userKey = (user: string): string => names?.canonical(user) ?? user;
-  const hostKey = (host: string): string => names?.folded(host) ?? host;
+  const personOf = (user: string): string => names?.canonical(user) ?? userKey(state, user);
+  const hostKey = (host: string): string => names?.foldedHost(host) ?? host;
   const matches = ({ user, host, address }: Sighting): boolean =>
-    userKey(user) === userKey(asker.user) &&
+    personOf(user) === personOf(asker.user) &&
     (asker.host === '' || hostKey(host) === hostKey(asker.host)) &&
     (asker.address === '' || address === asker.address);
   let found: Sighting | undefined;

@@ -1,5 +1,6 @@
 import type { CheckoutItem } from '../commands/commands.ts';
 import { needOf } from '../pools/claims.ts';
+import { isSameUser } from '../pools/holders.ts';
 import { holdersSearchedMax } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { grantsOf, queuedCheckoutsOf } from '../sessions/sessions.ts';
@@ -67,7 +68,7 @@ export function sessionsInTheWay(
 ): ReadonlySet<string> {
   const found = new Set<string>();
   const note = ({ session }: Grant | QueuedCheckout): void => {
-    if (session.user === user && session.host === host) found.add(session.id);
+    if (session.host === host && isSameUser(state, session.user, user)) found.add(session.id);
   };
   for (const pool of poolsOf(state, shortage)) {
     let grant = pool.lastGrant;

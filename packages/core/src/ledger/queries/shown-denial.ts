@@ -8,6 +8,7 @@ import { withoutEarliestTime } from '../contract/stored-wording.ts';
 import { resetsAtMs, unitsUsed } from '../meters/meters.ts';
 import { allowedSources } from '../policy/access.ts';
 import { needOf } from '../pools/claims.ts';
+import { isSameUser } from '../pools/holders.ts';
 import { isNamed, namedCount, useOf } from '../pools/named-users.ts';
 import { fittingSources, sufficientSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -106,7 +107,8 @@ function moreSeatsMs(state: LedgerState, { pool, covered }: Source, user: string
   if (isNamed(pool) && pool.isUsable && (pool.inUse < pool.count || useOf(pool, user) !== undefined)) {
     // The pool has enough seats, but the user waits for one particular seat.
     const blocking = borrowsOf(pool).filter(
-      (borrow) => borrow.user === user || (isSole(borrow) && pool.names.leaving.has(borrow.share?.serial ?? 0)),
+      (borrow) =>
+        isSameUser(pool, borrow.user, user) || (isSole(borrow) && pool.names.leaving.has(borrow.share?.serial ?? 0)),
     );
     return Math.min(...blocking.map(({ freeMs }) => freeMs).filter((atMs) => atMs > timeMs && licensedAt(atMs) > 0));
   }

@@ -2,7 +2,7 @@ import { LicError } from '@lic/interfaces';
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
-import type { PolicyDocument } from '../../policy/document.ts';
+import { ignoresUserCase, type PolicyDocument } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
@@ -17,6 +17,7 @@ import {
   acknowledgementsVersion,
   administratorsVersion,
   directoryVersion,
+  foldedNamesVersion,
   formerLicensesVersion,
   frozenWaitVersion,
   incidentsVersion,
@@ -41,7 +42,7 @@ import {
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
-import type { IndexedPolicy } from './indexed-policy.ts';
+import { type IndexedPolicy, policyUnder } from './indexed-policy.ts';
 import { type OpeningWait, streamOpeningWait } from './opening-wait.ts';
 import { PersonalKeyTable } from './personal-key-table.ts';
 import { flag, names, writeRecord } from './record-fields.ts';
@@ -150,7 +151,7 @@ export class LedgerState {
   /** The policy's groups of users. Undefined if there never was a policy. */
   userGroups: UserGroups | undefined;
   readonly directory = new DirectoryGroups();
-  readonly personalKeys = new PersonalKeyTable();
+  readonly personalKeys = new PersonalKeyTable(() => this.version >= foldedNamesVersion);
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
   /** Administrators by name, from ledger version 7 on. */
@@ -202,6 +203,8 @@ export class LedgerState {
   };
 
   // Derived.
+  /** Whether named and shared seats are indexed by names without case. It follows {@link LedgerState.ignoresCase}. */
+  foldsUsers = false;
   readonly features = new Map<string, Feature>();
   /** The queues that are not empty. */
   readonly queued = new Set<Queue>();
@@ -369,6 +372,12 @@ export class LedgerState {
     return new UserNames(document, () => this.version >= nameMatchingVersion);
   }
 
+  /** Whether user names that differ only in case are one user of named and shared seats. */
+  get ignoresCase(): boolean {
+    const { version, policyDocument } = this;
+    return version >= foldedNamesVersion && (policyDocument === undefined || ignoresUserCase(policyDocument));
+  }
+
   /** Stores and indexes a policy. The caller has to update grants, queues and pools. */
   setPolicy(text: string, json: string): void {
     this.adoptPolicy(allSteps(this.indexPolicy(text, json)));
@@ -376,7 +385,8 @@ export class LedgerState {
 
   /** The first half of `setPolicy`, in steps. It changes nothing. */
   *indexPolicy(text: string, json: string): Generator<void, IndexedPolicy> {
-    const document = JSON.parse(json) as PolicyDocument;
+    const written = JSON.parse(json) as PolicyDocument;
+    const document = policyUnder(this.version, written, text);
     yield;
     const users = yield* membershipsOf(document, 'groups');
     const hosts = yield* membershipsOf(document, 'hostGroups');
@@ -386,16 +396,17 @@ export class LedgerState {
     this.#recordHash.begin();
     for (const part of [text, json]) this.#recordHash.text(part);
     this.#recordHash.end();
-    return { text, json, document, userGroups, index, digest: new MultisetHash().hexWith(this.#recordHash) };
+    const digest = new MultisetHash().hexWith(this.#recordHash);
+    return { text, json, document, keyNames: this.userNamesOf(written), userGroups, index, digest };
   }
 
   /** The second half of `setPolicy`. */
-  adoptPolicy({ text, json, document, userGroups, index, digest }: IndexedPolicy): void {
+  adoptPolicy({ text, json, document, keyNames, userGroups, index, digest }: IndexedPolicy): void {
     this.policyText = text;
     this.policyJson = json;
     this.policyDocument = document;
     this.userGroups = userGroups;
-    this.personalKeys.compareBy(userGroups.names);
+    this.personalKeys.compareBy(keyNames);
     this.policy = index;
     this.#policyDigest = digest;
     this.nextPolicy = undefined;

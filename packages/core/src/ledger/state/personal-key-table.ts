@@ -31,9 +31,17 @@ export class PersonalKeyTable {
   readonly former = new Map<string, StoredKey>();
   /** The current keys by their canonical name. Derived. */
   readonly #byName = new Map<string, readonly StoredKey[]>();
+  /** The number of former keys by their spelling. Derived. */
+  readonly #formerBySpelling = new Map<string, number>();
+  readonly #keepsSpellingsApart: () => boolean;
   #names: UserNames | undefined;
   readonly #sum = new MultisetHash();
   readonly #hash = new RecordHash();
+
+  /** @param keepsSpellingsApart False under ledger versions that remove keys together if the policy ignores case. */
+  constructor(keepsSpellingsApart: () => boolean) {
+    this.#keepsSpellingsApart = keepsSpellingsApart;
+  }
 
   get(key: string): StoredKey | undefined {
     return this.current.get(key) ?? this.former.get(key);
@@ -41,18 +49,27 @@ export class PersonalKeyTable {
 
   /** The current keys of all equal names: that of the same spelling, then the oldest first. */
   of(name: string): readonly StoredKey[] {
-    return [...this.#equalTo(name)].sort((a, b) => Number(b.name === name) - Number(a.name === name));
+    return [...this.#meantBy(name)].sort((a, b) => Number(b.name === name) - Number(a.name === name));
+  }
+
+  /** The keys that a removal of the name ends. None if the name could mean several spellings. */
+  removedWith(name: string): readonly StoredKey[] {
+    const keys = this.of(name);
+    const spellings = new Set(keys.map((stored) => this.#spellingOf(stored.name)));
+    return spellings.size > 1 && this.#keepsSpellingsApart() ? [] : keys;
   }
 
   canonical(name: string): string {
     return this.#names?.canonical(name) ?? name;
   }
 
-  /** Compares names by the rules of a new policy. O(names). */
+  /** Compares names by the rules of a new policy. O(keys). */
   compareBy(names: UserNames): void {
     this.#names = names;
     this.#byName.clear();
     for (const stored of this.current.values()) this.#index(stored);
+    this.#formerBySpelling.clear();
+    for (const stored of this.former.values()) this.#countFormer(stored, 1);
   }
 
   /** Adds a key, or changes its status. Beyond the limit, the oldest former key is forgotten. */
@@ -66,10 +83,12 @@ export class PersonalKeyTable {
       this.#index(stored);
       return;
     }
+    if (!this.former.has(stored.key)) this.#countFormer(stored, 1);
     this.former.set(stored.key, stored);
     if (this.former.size <= ledgerLimits.formerPersonalKeysMax) return;
     const oldest = this.former.values().next().value!;
     this.former.delete(oldest.key);
+    this.#countFormer(oldest, -1);
     this.#sum.subtract(this.#hashOf(oldest));
   }
 
@@ -83,6 +102,29 @@ export class PersonalKeyTable {
   /** Reads a block of a snapshot. */
   readBlock(source: FieldStream & { readonly isAtEnd: boolean }): void {
     while (!source.isAtEnd) this.set(streamKey(source, unread));
+  }
+
+  /**
+   * Keys whose names differ only in case may be those of two people. So a name means the keys of other spellings only if
+   * its own never had a key: a repeated removal must not reach the other person.
+   */
+  #meantBy(name: string): readonly StoredKey[] {
+    const equal = this.#equalTo(name);
+    if (!this.#keepsSpellingsApart()) return equal;
+    const spelling = this.#spellingOf(name);
+    const own = equal.filter((stored) => this.#spellingOf(stored.name) === spelling);
+    return own.length > 0 || this.#formerBySpelling.has(spelling) ? own : equal;
+  }
+
+  #spellingOf(name: string): string {
+    return this.#names?.withoutOwnDomain(name) ?? name;
+  }
+
+  #countFormer({ name }: StoredKey, change: 1 | -1): void {
+    const spelling = this.#spellingOf(name);
+    const count = (this.#formerBySpelling.get(spelling) ?? 0) + change;
+    if (count === 0) this.#formerBySpelling.delete(spelling);
+    else this.#formerBySpelling.set(spelling, count);
   }
 
   #equalTo(name: string): readonly StoredKey[] {

@@ -75,6 +75,8 @@ export interface Pool extends RecordBase {
   supportEndMs: number;
   /** The fields that users of one shared seat have in common; empty: seats are not shared. */
   sharedBy: readonly SharingField[];
+  /** Whether user names that differ only in case are one user of its named and shared seats. */
+  foldsUsers: boolean;
   /** The maximum number of sharers of a seat; 0: unlimited. */
   sharersMax: number;
   /** How long a seat stays taken after it was given back. */
@@ -140,7 +142,10 @@ export interface NamedSeats {
   /** The license's terms for named users. Undefined if it has none; earlier assignments are then still remembered. */
   terms: NamedTerms | undefined;
   readonly seats: RecordTable<NamedSeat>;
+  /** The seats that have or had a user, by `userKey`. */
   readonly byUser: Map<string, NamedSeat>;
+  /** The free seats without a last user. A merge of two spellings of a name has left them. */
+  readonly spare: RecordTable<NamedSeat>;
   /** Seats that an administrator has freed and that are not reassigned yet. */
   readonly freed: RecordTable<NamedSeat>;
   /** Shares whose seats were reassigned to other users. Some may have ended since. */
@@ -159,7 +164,7 @@ export interface NamedSeat extends RecordBase {
   pool: Pool;
   /** The version of the seat's original pool. Set only while a reload has moved the seat to another pool. */
   origin?: Version | undefined;
-  /** The seat's user or, if the seat is free, its last user. */
+  /** The seat's user or, if the seat is free, its last user; '' for a spare seat. */
   user: string;
   /** The license time at which the seat was assigned to this user. */
   sinceMs: number;
@@ -215,7 +220,7 @@ export interface Linger extends RecordBase {
   pool: Pool;
   /** The serial of the grant that held the seats. */
   readonly grant: number;
-  readonly key: string;
+  key: string;
   readonly user: string;
   readonly host: string;
   /** The number of lingering seats. It decreases when the holder takes some of them again. */

@@ -1,6 +1,7 @@
 import { compareParsed } from '../../license/feature-versions.ts';
 import { periodStartMs } from '../../license/period.ts';
-import { linkNamedSeat, newNames } from '../pools/named-users.ts';
+import { userKey } from '../pools/holders.ts';
+import { linkNamedSeat, reindexNamedSeats } from '../pools/named-users.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { servingPool } from '../pools/serving-pool.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -38,8 +39,8 @@ function moveSeat(state: LedgerState, seat: NamedSeat, to: Pool): void {
   const { pool: from, origin = from.version, user, isFree } = seat;
   if (!isFree) state.events.push({ kind: 'seatFreed', seat: viewNamedSeat(seat) });
   from.names.seats.delete(seat.serial);
-  from.names.byUser.delete(user);
-  const kept = to.names.byUser.get(user) ?? seat;
+  from.names.byUser.delete(userKey(from, user));
+  const kept = to.names.byUser.get(userKey(to, user)) ?? seat;
   state.touch(kept);
   if (kept === seat) {
     seat.pool = to;
@@ -66,6 +67,5 @@ function reindex(state: LedgerState, pool: Pool): void {
     state.touch(latest);
     latest.change = recent.reduce((most, { change }) => Math.max(most, change), 0);
   }
-  pool.names = { ...newNames(), terms };
-  for (const seat of seats) linkNamedSeat(seat);
+  reindexNamedSeats(pool);
 }

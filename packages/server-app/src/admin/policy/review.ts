@@ -1,5 +1,5 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
-import { listedIssues } from '@lic/core/internal';
+import { listedIssues, policyUnder } from '@lic/core/internal';
 import {
   checkPolicy,
   isPolicyInvalid,
@@ -13,6 +13,8 @@ import { commandBytesMax } from '@lic/interfaces';
 export interface ReviewRequest extends PolicyCheckOptions {
   readonly text: string;
   readonly features: readonly LicenseFeature[];
+  /** The active ledger version, which decides whether case is ignored by default. */
+  readonly ledgerVersion?: number;
 }
 
 /** A policy that could be parsed. Only one without errors may be put into force. */
@@ -31,10 +33,14 @@ export interface ReviewedPolicy {
 export type Review = ReviewedPolicy | Pick<ReviewedPolicy, 'errors'>;
 
 /** Parses a policy and checks it against the license. This can take seconds. */
-export function review({ text, features, ...options }: ReviewRequest): Review {
+export function review({ text, features, ledgerVersion = 0, ...options }: ReviewRequest): Review {
   try {
     const { document, warnings, directoryLines = new Map<string, number>() } = reviewPolicy(text);
-    const issues = [...sizeIssues(text, document), ...checkPolicy(document, features, options)];
+    const check = (one: PolicyDocument) => checkPolicy(one, features, options);
+    const issues = [
+      ...sizeIssues(text, document),
+      ...ruleIssues(document, policyUnder(ledgerVersion, document, text), check),
+    ];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
     const remarks = listedIssues(issues.flatMap(({ isRemark, ...issue }) => (isRemark ? issue : [])));
     return { document, errors, remarks, warnings, directoryLines };
@@ -42,6 +48,25 @@ export function review({ text, features, ...options }: ReviewRequest): Review {
     if (!isPolicyInvalid(error)) throw error;
     return { errors: error.details['issues'] as readonly PolicyIssue[] };
   }
+}
+
+/**
+ * The issues of a policy as it would apply. Rules that collide only because case is ignored by default, such as
+ * exclusions of both `eve` and `Eve`, get remarks, so that a file that lists each spelling stays valid.
+ */
+function ruleIssues(
+  written: PolicyDocument,
+  applied: PolicyDocument,
+  check: (document: PolicyDocument) => readonly PolicyIssue[],
+): readonly PolicyIssue[] {
+  const issues = check(applied);
+  if (applied === written || issues.every(({ isRemark }) => isRemark)) return issues;
+  const wrongLines = new Set(check(written).flatMap(({ isRemark, line }) => (isRemark ? [] : line)));
+  return issues.map((issue) => {
+    if (issue.isRemark === true || wrongLines.has(issue.line)) return issue;
+    const message = `${issue.message} User names that differ only in case are equal, unless the policy says "ignoreCase: false".`;
+    return { ...issue, message, isRemark: true };
+  });
 }
 
 /** A log entry has the text and the parsed rules, so very many short rules can exceed it within the other limits. */

@@ -50,7 +50,7 @@ export function* groupPage(
   for (const { kind, members } of rows) {
     for (const member of members) {
       if (++seen % perStep === 0) yield;
-      const key = kind === 'group' ? names.canonical(member) : names.folded(member);
+      const key = kind === 'group' ? names.canonical(member) : names.foldedHost(member);
       if (!written[kind].exactly(key).includes(member)) written[kind].add(key, member);
     }
   }
@@ -64,7 +64,7 @@ export function* groupPage(
   for (const { user, host, feature } of ledger.grants()) {
     if (++seen % perStep === 0) yield;
     for (const member of written.group.ofUser(user, names)) note(held.group, member, feature);
-    for (const member of written.hostGroup.of(names.folded(host))) note(held.hostGroup, member, feature);
+    for (const member of written.hostGroup.of(names.foldedHost(host))) note(held.hostGroup, member, feature);
     if (links.size > 0) for (const key of names.directoryKeys(user)) note(held.directory, key, feature);
   }
 

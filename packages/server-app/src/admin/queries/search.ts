@@ -4,6 +4,7 @@ import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
 import type { Query } from '@lic/protocol';
 import type { Caller } from '@lic/protocol/api';
 import { queryLimits } from '@lic/protocol/internal';
+import { spellingsOf } from './same-user.ts';
 
 /** Rows that are looked at in one step, which takes well below a millisecond. */
 export const rowsPerStep = 128;
@@ -119,11 +120,12 @@ export type Reader = Pick<Caller, 'role' | 'seesNames'>;
  * order may confirm a guess at a masked name. Groups are a part of the policy, which not every role may read.
  */
 export function requestsFor(
-  ledger: Pick<Ledger, 'groupsOf'>,
+  ledger: Pick<Ledger, 'groupsOf' | 'userKey'>,
   { feature, user, group }: Pick<Query<'queue'>, 'feature' | 'user' | 'group'>,
   { role, seesNames }: Reader,
 ) {
   const groupsOf = (row: Request) => (hasPermission(role, 'read') ? ledger.groupsOf(row.user) : []);
+  const isUser = spellingsOf(ledger, user);
   return {
     namesOf: (row: Request): string => (seesNames ? `${row.user}@${row.host}` : ''),
     /** The field `groups` of a row. */
@@ -133,7 +135,7 @@ export function requestsFor(
     },
     isWanted: (row: Request): boolean =>
       (feature === undefined || row.feature === feature || row.takes?.feature === feature) &&
-      (user === undefined || (seesNames && row.user === user)) &&
+      (user === undefined || (seesNames && isUser(row.user))) &&
       (group === undefined || groupsOf(row).includes(group)),
     orders: {
       feature: (row: Request) => row.feature,

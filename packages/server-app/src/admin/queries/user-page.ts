@@ -3,6 +3,7 @@ import { type DirectoryViews, foldCase, hasPermission, hasWildcard } from '@lic/
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/internal/api';
 import { activeMembers } from '../directory/group-update.ts';
+import { spellingsOf, userKeyIn } from './same-user.ts';
 import { mapInSteps, type Reader, rowsPerStep, search } from './search.ts';
 import { queueEntries } from './seat-pages.ts';
 
@@ -35,12 +36,14 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
   if (!reader.seesNames) return { rows: [], total: 0 };
   const { ledger } = sources;
   const known = new Map<string, Known>();
+  const isWanted = spellingsOf(ledger, query.user);
   let seen = 0;
   for (const { user, host, seats = 0, named } of sightings(sources, query, reader)) {
     if (++seen % rowsPerStep === 0) yield;
-    if (query.user !== undefined && user !== query.user) continue;
-    const one = known.get(user) ?? { user, hosts: new Set(), named: [], seats: 0 };
-    known.set(user, one);
+    if (!isWanted(user)) continue;
+    const key = userKeyIn(ledger, user);
+    const one = known.get(key) ?? { user, hosts: new Set(), named: [], seats: 0 };
+    known.set(key, one);
     one.seats += seats;
     if (host !== undefined && one.hosts.size < userHostsMax) one.hosts.add(host);
     if (named !== undefined) one.named.push(named);

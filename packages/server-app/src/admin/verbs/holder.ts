@@ -1,5 +1,6 @@
 import type { GrantView, Ledger } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
+import { spellingsOf } from '../queries/same-user.ts';
 
 /** A user, host or session that holds grants. */
 export type Holder = Extract<AdminRequest, { verb: 'remove' }>['holder'];
@@ -8,15 +9,16 @@ const grantsPerStep = 128;
 
 /** Finds all grants of a holder, in any state. It works in steps, since it takes O(grants), except for a session. */
 export function* grantsOf(
-  ledger: Pick<Ledger, 'grants' | 'grantsOf'>,
+  ledger: Pick<Ledger, 'grants' | 'grantsOf' | 'userKey'>,
   holder: Holder,
 ): Generator<void, readonly GrantView[]> {
   if ('session' in holder) return ledger.grantsOf(holder.session);
   const { user, host }: { readonly user?: string; readonly host?: string | undefined } = holder;
+  const isUser = spellingsOf(ledger, user);
   const found: GrantView[] = [];
   let seen = 0;
   for (const grant of ledger.grants()) {
-    if ((user ?? grant.user) === grant.user && (host ?? grant.host) === grant.host) found.push(grant);
+    if (isUser(grant.user) && (host ?? grant.host) === grant.host) found.push(grant);
     if (++seen % grantsPerStep === 0) yield;
   }
   return found;

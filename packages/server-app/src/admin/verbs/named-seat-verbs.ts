@@ -1,5 +1,6 @@
 import type { NamedSeatView } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import { spellingsOf } from '../queries/same-user.ts';
 import type { Verb } from './verbs.ts';
 
 /** Named seats that one answer lists. */
@@ -44,10 +45,10 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   await commit({ kind: 'name', ...asked });
   const pools = ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
   const changesLeft = pools.reduce((sum, { named }) => sum + named!.changesLeft, 0);
-  const taken =
-    free === undefined
-      ? ''
-      : `${free} no longer has a seat of "${feature}", and the user's programs will be told to stop using it.`;
+  const isTaken = free !== undefined && (user === undefined || !spellingsOf(ledger, user)(free));
+  const taken = !isTaken
+    ? ''
+    : `${free} no longer has a seat of "${feature}", and the user's programs will be told to stop using it.`;
   const left = pools.find((pool) => pool.version === version)?.named?.changesLeft ?? changesLeft;
   const vacant =
     left > 0
@@ -56,6 +57,6 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   const given =
     user === undefined
       ? vacant
-      : `${user} has a seat of "${feature}"${free === undefined ? '' : ", available at the latest after the previous user's reclaim timeout"}.`;
+      : `${user} has a seat of "${feature}"${!isTaken ? '' : ", available at the latest after the previous user's reclaim timeout"}.`;
   return { message: [taken, given].filter((text) => text !== '').join(' '), result: { ...asked, changesLeft } };
 };

@@ -1,8 +1,11 @@
 import type { PolicyDocument, PolicyPreview } from '@lic/core';
 import {
+  foldedNamesVersion,
   type GroupChange,
   groupChangesInSteps,
   hostWarnings,
+  ignoresUserCase,
+  policyUnder,
   policyVersionProblem,
   reorderedReservations,
   ruleText,
@@ -24,10 +27,10 @@ import type { Verb, VerbContext } from './verbs.ts';
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
   const policy = await context.policyReviewer.readForCheck(reviewRequest(context, text));
-  const { document } = policy;
+  const applied = asApplied(context, policy, text);
   const newGroups = await context.directory.newGroups.read(policy, 'check');
-  const preview = await previewOf(context, document, newGroups);
-  const issues = await issuesOf(context, policy, newGroups);
+  const preview = await previewOf(context, applied.document, newGroups);
+  const issues = await issuesOf(context, applied, newGroups);
   return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(issues)], { ...preview, ...issues });
 };
 
@@ -43,8 +46,9 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');
-  const preview = await previewOf(context, document, newGroups);
-  const issues = await issuesOf(context, policy, newGroups);
+  const applied = asApplied(context, policy, text);
+  const preview = await previewOf(context, applied.document, newGroups);
+  const issues = await issuesOf(context, applied, newGroups);
   // Nothing is awaited between the check and the proposal, and no other policy is in flight.
   assertUnchanged();
   await commit({ kind: 'policy', text, document });
@@ -56,7 +60,13 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
 function reviewRequest(context: VerbContext, text: string): ReviewRequest {
   const { ledger } = context;
   const features = ledger.license()?.features ?? [];
-  return { text, features, active: ledger.policy()?.document, timeMs: licenseTimeMs(context) };
+  const { ledgerVersion } = ledger.summary();
+  return { text, features, ledgerVersion, active: ledger.policy()?.document, timeMs: licenseTimeMs(context) };
+}
+
+/** The policy with the defaults of the active ledger version. The log gets it without them. */
+function asApplied({ ledger }: VerbContext, policy: ReviewedPolicy, text: string): ReviewedPolicy {
+  return { ...policy, document: policyUnder(ledger.summary().ledgerVersion, policy.document, text) };
 }
 
 async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups: readonly GroupUpdate[]) {
@@ -114,7 +124,9 @@ async function previewOf(
       removed: [...before].filter((one) => !after.has(one)),
     };
   };
-  const [prices, matching] = [changesOf(priceTexts), changesOf(matchingTexts)];
+  const prices = changesOf(priceTexts);
+  const ignoresCaseByDefault = ledger.summary().ledgerVersion >= foldedNamesVersion;
+  const matching = changesOf((one) => matchingTexts(one, ignoresCaseByDefault));
   const groups = await inQuerySlices({ runtime, adminHooks }, groupChangesInSteps(inForce?.document, document));
   const directoryGroups = directoryChanges(ledger, document, newGroups);
   const reordered = reorderedReservations(inForce?.document, document);
@@ -124,10 +136,12 @@ async function previewOf(
 }
 
 /** The keys that change whom the same rules match. */
-function matchingTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
+function matchingTexts(document: PolicyDocument | undefined, ignoresCaseByDefault: boolean): ReadonlySet<string> {
   const { ignoreCase, patterns, domains = [] } = document ?? {};
+  const keepsCase = ignoresCaseByDefault && document !== undefined && !ignoresUserCase(document);
   return new Set([
     ...(ignoreCase ? ['ignoreCase: true'] : []),
+    ...(keepsCase ? ['ignoreCase: false'] : []),
     ...(patterns ? ['patterns: true'] : []),
     ...domains.map((name) => `domain ${name}`),
   ]);
@@ -137,8 +151,8 @@ function priceTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
   const { currency = '', features = [] } = document?.prices ?? {};
   return new Set(
     features.map(
-      ({ feature, version, amount, per }) =>
-        `${feature}${version ? ` ${version}` : ''}: price ${amount} ${currency} per ${per}`,
+      ({ feature, version, amount, per, from }) =>
+        `${feature}${version ? ` ${version}` : ''}: price ${amount} ${currency} per ${per}${from ? ` from ${from}` : ''}`,
     ),
   );
 }

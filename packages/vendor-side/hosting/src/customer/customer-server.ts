@@ -18,7 +18,7 @@ import { createHostedServer } from './hosted-server.ts';
 import { InProcessTransport } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
 import { PersonalKeyList } from './personal-key-list.ts';
-import { expiryNotices, restoreNotices } from './personal-key-notices.ts';
+import { keyNotices, restoreNotices } from './personal-key-notices.ts';
 import { QueryBudget } from './query-budget.ts';
 import { lapseNotices } from './renewal-notices.ts';
 import { SeatFigures } from './seat-figures.ts';
@@ -286,7 +286,7 @@ class RunningCustomer implements CustomerServer {
         ...this.#room.notices(),
         ...this.#surplus.notices(),
         ...this.#dailyUsage.notices(),
-        ...expiryNotices(this.#server.inspect().ledger.personalKeys?.() ?? [], runtime.now()),
+        ...keyNotices(this.#server.inspect().ledger, runtime.now()),
         ...restoreNotices(this.#keyList.restoredAtMs, runtime.now()),
       ],
       renewUrl: () => this.#options.renewUrl?.(),

@@ -1,7 +1,7 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
 import type { Asker } from '../../../policy/document.ts';
 import type { AcceptBorrowCommand, BorrowCommand } from '../../commands/commands.ts';
-import { ownSeatBorrowsVersion } from '../../contract/ledger-versions.ts';
+import { namedBorrowsVersion, ownSeatBorrowsVersion } from '../../contract/ledger-versions.ts';
 import { ModelCheckouts } from './model-checkouts.ts';
 import { viewBorrowed } from './model-grant-views.ts';
 import type { Ask } from './model-policy.ts';
@@ -184,9 +184,10 @@ export class ModelBorrows extends ModelCheckouts {
     const isLent = (pool: ModelPool) => terms(pool) !== undefined && inForce(pool, this.timeMs).length > 0;
     const all = this.fitting(ask).filter(isLent);
     if (all.length === 0) return denial('BORROW_NOT_LICENSED', ask);
-    const named = all.length === 1 && isNamed(all[0]!) ? this.useOf(all[0]!, this.userOf(ask)) : undefined;
+    const countsOnce = all.length === 1 || this.ledgerVersion >= namedBorrowsVersion;
+    const named = (pool: ModelPool) => (countsOnce && isNamed(pool) ? this.useOf(pool, this.userOf(ask)) : undefined);
     const ownIn = (pool: ModelSource) => this.#own(pool, this.askerOf(ask), ask.count);
-    const useIn = (pool: ModelSource) => named ?? ownIn(pool).share;
+    const useIn = (pool: ModelSource) => named(pool) ?? ownIn(pool).share;
     const overMax = all.map((pool) => this.#denyOverMax(ask, useIn(pool)));
     const barred = this.barred(ask) ?? this.narrowed(ask, all) ?? (overMax.includes(null) ? null : overMax[0]!);
     if (barred !== null) return barred;

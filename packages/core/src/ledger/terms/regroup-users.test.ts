@@ -1,0 +1,210 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { parsePolicy } from '../../policy/parse-policy.ts';
+import { foldedNamesVersion } from '../contract/ledger-versions.ts';
+import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
+
+const borrow = { longestSeconds: 86_400, countMax: 3 };
+const cad: TestFeature = { name: 'cad', count: 2, named: { changesMax: 0, per: 'year' }, borrow };
+const held = foldedNamesVersion - 1;
+
+function site(features: readonly TestFeature[], ledgerVersion = foldedNamesVersion) {
+  const fixture = new LedgerFixture(features, { ledgerVersion });
+  let clients = 0;
+  const client = (user: string, host = 'desk') => fixture.client(`client-${++clients}`, { user, host });
+  return {
+    fixture,
+    client,
+    outcome(user: string, host?: string) {
+      const reply = client(user, host).checkout('cad');
+      return reply.kind === 'denied' ? reply.denial.code : reply.kind;
+    },
+    policy(rest: string) {
+      const text = `policy: 1\n${rest}`;
+      expect(fixture.reply({ kind: 'policy', text, document: parsePolicy(text) })).toEqual({ kind: 'ok' });
+    },
+    raise: () => fixture.run({ kind: 'raiseVersion', ledgerVersion: foldedNamesVersion }),
+    owners: () => [...fixture.ledger.namedSeats()].map(({ user }) => user),
+    states: () => [...fixture.ledger.grants()].map(({ state }) => state),
+  };
+}
+
+describe('rules', () => {
+  const rules =
+    "groups: { out: [Eve] }\nfeatures: { cad: { exclude: [{ user: bob }, { group: out }], max: [{ user: '*', count: 2 }] } }";
+
+  it('of a stored policy ignore case from the raise on, and count what is held', async () => {
+    const { policy, outcome, raise, fixture, states } = site([{ name: 'cad', count: 9 }], held);
+    policy(rules);
+    expect(['Bob', 'Ann', 'ann'].map((user) => outcome(user))).toEqual(['granted', 'granted', 'granted']);
+    raise();
+    expect(['Bob', 'EVE', 'ANN'].map((user) => outcome(user))).toEqual(['EXCLUDED', 'EXCLUDED', 'MAX_REACHED']);
+    expect(states()).toEqual(['active', 'active', 'active']);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('keep case if the text of the stored policy says so, although its document does not', async () => {
+    const { policy, outcome, raise, fixture } = site([{ name: 'cad', count: 9 }], held);
+    policy(`ignoreCase: false\n${rules}`);
+    expect(fixture.ledger.policy()?.document).not.toHaveProperty('ignoreCase');
+    raise();
+    expect([outcome('Bob'), outcome('bob')]).toEqual(['granted', 'EXCLUDED']);
+    await expectRestoredServersAgree(fixture);
+  });
+});
+
+it('host names keep their case by default', () => {
+  const { policy, outcome } = site([{ name: 'cad', count: 9 }]);
+  policy('features: { cad: { exclude: [{ host: lab }] } }');
+  expect([outcome('ann', 'LAB'), outcome('ann', 'lab')]).toEqual(['granted', 'EXCLUDED']);
+});
+
+describe('named seats', () => {
+  it('belong to all spellings of a name, also without a policy', () => {
+    const { outcome, owners, fixture, states } = site([cad]);
+    expect(['Ann', 'ann', 'bob'].map((user) => outcome(user))).toEqual(['granted', 'granted', 'granted']);
+    expect(owners()).toEqual(['Ann', 'bob']);
+    fixture.run({ kind: 'name', feature: 'cad', free: 'ann', user: 'ANN' });
+    expect(states()).toEqual(['active', 'active', 'active']);
+    fixture.run({ kind: 'name', feature: 'cad', free: 'ANN' });
+    expect(states()).toEqual(['ending', 'ending', 'active']);
+  });
+
+  it('stay apart for two accounts if the policy keeps case', () => {
+    const { outcome, owners, policy } = site([{ ...cad, sharersMax: 1 }]);
+    expect([outcome('Ann'), outcome('ann')]).toEqual(['granted', 'NO_SEATS']);
+    policy('ignoreCase: false');
+    expect(outcome('ann')).toBe('granted');
+    expect(owners()).toEqual(['Ann', 'ann']);
+  });
+
+  it('become one while in use and borrowed, and the next owner counts as no change', async () => {
+    const { client, outcome, owners, raise, fixture, states } = site([cad], held);
+    client('Ann').take('cad');
+    client('ann').borrow('cad');
+    const before = states();
+    raise();
+    expect([owners(), states()]).toEqual([['Ann'], before]);
+    expect(fixture.pool('cad')).toMatchObject({ inUse: 1, named: { seats: 1 } });
+    expect([outcome('bob'), outcome('cem')]).toEqual(['granted', 'NOT_NAMED']);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it.each([0, 1])('beyond the limit of uses free the second seat once use %i has ended', async (first) => {
+    const { client, outcome, raise, fixture } = site([{ ...cad, count: 3, sharersMax: 1 }], held);
+    const clients = [client('Ann'), client('ann')];
+    const grants = clients.map((one) => one.take('cad'));
+    fixture.run({ kind: 'name', feature: 'cad', user: 'cem' });
+    raise();
+    expect(fixture.reply({ kind: 'name', feature: 'cad', user: 'bob' })).toEqual({ kind: 'ok' });
+    const bob = client('bob');
+    expect(bob.checkout('cad', { waitMs: 60_000 })).toMatchObject({ kind: 'queued' });
+    expect(outcome('ANN')).toBe('NO_SEATS');
+    clients[first]!.checkin(grants[first]!);
+    expect(fixture.ledger.grantsOf(bob.session)).toHaveLength(1);
+    expect(outcome('cem')).toBe('granted');
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('give back no change that one of them has used', async () => {
+    const { raise, fixture } = site([{ ...cad, named: { changesMax: 1, per: 'year' } }], held);
+    const name = (names: object) => fixture.reply({ kind: 'name', feature: 'cad', ...names });
+    for (const names of [{ user: 'Ann' }, { user: 'bob' }, { free: 'bob', user: 'ann' }]) name(names);
+    raise();
+    expect(name({ user: 'cem' })).toEqual({ kind: 'ok' });
+    expect(name({ free: 'cem', user: 'dee' })).toMatchObject({ code: 'CHANGES_USED' });
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('count once for a limit if their user borrows one, also beside another version', () => {
+    const outcomeUnder = (ledgerVersion: number) => {
+      const { client, policy } = site([cad, { ...cad, version: '2.0' }], ledgerVersion);
+      policy("features: { cad: { max: [{ user: '*', count: 1 }] } }");
+      const ann = client('ann');
+      ann.take('cad', { version: '2.0' });
+      return ann.borrow('cad');
+    };
+    expect(outcomeUnder(foldedNamesVersion)).toMatchObject({ kind: 'borrowed', borrow: { version: '2.0' } });
+    expect(outcomeUnder(held)).toMatchObject({ denial: { code: 'MAX_REACHED' } });
+  });
+});
+
+describe('shared and lingering seats', () => {
+  it('serve a waiting spelling at the raise, and no further one once the policy keeps case', async () => {
+    const { client, raise, policy, outcome, fixture } = site([{ name: 'cad', count: 1, sharedBy: ['user'] }], held);
+    client('Ann').take('cad');
+    const waiting = client('ann');
+    waiting.checkout('cad', { waitMs: 60_000 });
+    raise();
+    expect(fixture.ledger.grantsOf(waiting.session)).toMatchObject([{ user: 'ann', state: 'active' }]);
+    policy('ignoreCase: false');
+    expect([outcome('ann'), outcome('Ann')]).toEqual(['NO_SEATS', 'granted']);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('linger for all spellings', () => {
+    const { client, raise, outcome } = site([{ name: 'cad', count: 1, lingerSeconds: 600 }], held);
+    const ann = client('Ann');
+    ann.checkin(ann.take('cad'));
+    raise();
+    expect([outcome('bob'), outcome('ANN')]).toEqual(['NO_SEATS', 'granted']);
+  });
+});
+
+describe('personal keys that differ only in case', () => {
+  it.each(['', 'ignoreCase: true'])('are removed one at a time under the policy %j, also by a repeat', async (text) => {
+    const { client, raise, policy, fixture, states } = site([{ name: 'cad', count: 2 }], held);
+    const users = [
+      { name: 'Ann', key: 'upper' },
+      { name: 'ann', key: 'lower' },
+    ];
+    fixture.run({ kind: 'userAdd', users });
+    for (const { name, key } of users) client(name).take('cad', { credential: key });
+    policy(text);
+    raise();
+    for (const name of ['ANN', 'ann', 'ann']) fixture.run({ kind: 'userRemove', names: [name] });
+    expect(fixture.ledger.personalKeys().map(({ name }) => name)).toEqual(['Ann']);
+    expect(states()).toEqual(['active', 'ending']);
+    await expectRestoredServersAgree(fixture);
+  });
+});
+
+it('no switch of the setting ends a grant, oversells a pool, or splits restored servers', async () => {
+  const features = fc.constantFrom<TestFeature>(
+    { ...cad, count: 3, named: { changesMax: 2, per: 'year' } },
+    { ...cad, count: 3, named: { changesMax: 2, per: 'year' }, sharersMax: 1 },
+    { name: 'cad', count: 3, sharedBy: ['user', 'host'], sharersMax: 2, lingerSeconds: 60, borrow },
+  );
+  const user = fc.constantFrom('ann', 'Ann', 'ANN', 'bob', 'Bob', 'cem');
+  const kind = fc.constantFrom('take', 'take', 'take', 'borrow', 'end', 'name', 'switch');
+  const steps = fc.array(fc.tuple(kind, user, user, fc.nat(5)), { minLength: 15, maxLength: 25 });
+  const property = fc.asyncProperty(features, steps, async (feature, all) => {
+    const { client, policy, fixture } = site([feature]);
+    const rules = "features: { cad: { max: [{ user: '*', count: 3 }] } }";
+    let ignoresCase = false;
+    policy(`ignoreCase: false\n${rules}`);
+    const ids = () => [...fixture.ledger.grants()].filter(({ state }) => state !== 'lingering').map(({ id }) => id);
+    for (const [step, one, other, at] of all) {
+      const before = ids();
+      const id = before[at];
+      if (step === 'take') client(one).checkout('cad', { waitMs: 60_000 });
+      else if (step === 'borrow') client(one).borrow('cad');
+      else if (step === 'name')
+        fixture.run({ kind: 'name', feature: 'cad', user: one, ...(at < 3 && { free: other }) });
+      else if (step === 'switch') {
+        ignoresCase = !ignoresCase;
+        policy(`ignoreCase: ${ignoresCase}\n${rules}`);
+        expect(ids()).toEqual(expect.arrayContaining(before));
+      } else if (id?.startsWith('b')) fixture.run({ kind: 'return', borrow: id });
+      else if (id !== undefined) {
+        fixture.run({ kind: 'revoke', grants: [id], reason: '' });
+        fixture.run({ kind: 'settle', grants: [id] });
+      }
+      const { inUse, named } = fixture.pool('cad')!;
+      expect(Math.max(inUse, named?.seats ?? 0)).toBeLessThanOrEqual(3);
+    }
+    await expectRestoredServersAgree(fixture);
+  });
+  await fc.assert(property, { numRuns: 15, seed: 1 });
+});

@@ -1,0 +1,148 @@
+import { foldCase } from '../../policy/fold-case.ts';
+import { addBorrowToPool, removeBorrowFromPool, seatsOf } from '../borrows/borrow-records.ts';
+import { addGrantToPool, removeGrantFromPool } from '../checkout/grants.ts';
+import { countGrant, uncountGrant } from '../policy/tallies.ts';
+import { keyWithUser, userInKey, userKey } from '../pools/holders.ts';
+import { linkLinger, unlinkLinger } from '../pools/lingering.ts';
+import { isNamed, namedKey, reindexNamedSeats } from '../pools/named-users.ts';
+import { heldIn } from '../pools/pools.ts';
+import { shareOf } from '../pools/shares.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import { kinds } from '../state/record-kinds.ts';
+import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
+import type { Borrow, Grant, NamedSeat, Pool, Share } from '../state/records.ts';
+
+type Held = Grant | Borrow;
+type ShareId = Pick<Share, 'serial' | 'key'>;
+
+/**
+ * Regroups named, shared and lingering seats when case begins or ceases to be ignored in user names. No grant or borrow
+ * ends, and no more seats are in use than before. The caller must then fit the pools, which registers the queue entries
+ * under their new keys. O(grants + borrows + lingering records + named seats).
+ */
+export function regroupUsers(state: LedgerState): void {
+  if (state.foldsUsers === state.ignoresCase) return;
+  state.foldsUsers = state.ignoresCase;
+  for (const pool of state.pools.walk()) {
+    const spellings = new Map([...pool.names.byUser].map(([key, { user }]) => [key, user]));
+    pool.foldsUsers = state.foldsUsers;
+    const held = heldIn(pool).toSorted((a, b) => a.serial - b.serial);
+    const shares = renamedShares(pool, held, spellings);
+    if (pool.foldsUsers) joinUses(pool, shares);
+    moveToShares(state, held, shares);
+    if (pool.foldsUsers) mergeNamedSeats(state, pool, held);
+    reindexNamedSeats(pool);
+  }
+  for (const linger of state.lingers.walk()) {
+    const key = keyWithUser(linger.key, userKey(state, linger.user));
+    if (key === linger.key) continue;
+    state.touch(linger);
+    unlinkLinger(state, linger);
+    linger.key = key;
+    linkLinger(state, linger);
+  }
+}
+
+/**
+ * The new key of each share. A share is never split, which could oversell the pool. Once case matters, it belongs to
+ * the owner of its named seat, or else to its oldest sharer.
+ *
+ * @param spellings The names of the owners, by their former `userKey`.
+ */
+function renamedShares(pool: Pool, held: readonly Held[], spellings: ReadonlyMap<string, string>): Map<Share, ShareId> {
+  const renamed = new Map<Share, ShareId>();
+  for (const one of held) {
+    const { share } = one;
+    const former = share === undefined || renamed.has(share) ? undefined : userInKey(share.key);
+    if (share === undefined || former === undefined) continue;
+    const owner = isNamed(pool) ? spellings.get(former) : undefined;
+    renamed.set(share, { serial: share.serial, key: keyWithUser(share.key, userKey(pool, owner ?? userOf(one))) });
+  }
+  return renamed;
+}
+
+/** Puts the uses of a named user's spellings on one seat, as far as the license's limit of simultaneous uses allows. */
+function joinUses(pool: Pool, shares: Map<Share, ShareId>): void {
+  if (!isNamed(pool)) return;
+  const firsts = new Map<string, { readonly id: ShareId; uses: number }>();
+  for (const [share, id] of [...shares].sort(([a], [b]) => a.serial - b.serial)) {
+    // Any other share began before the license named users.
+    if (id.key !== namedKey(pool, userInKey(id.key)!)) continue;
+    const first = firsts.get(id.key);
+    if (first === undefined) firsts.set(id.key, { id, uses: share.sharers });
+    else if (first.uses + share.sharers <= pool.names.terms.usesMax) {
+      first.uses += share.sharers;
+      shares.set(share, first.id);
+    }
+  }
+}
+
+/** Rebuilds a pool in the order of serials, as a snapshot would restore it (I9). */
+function moveToShares(state: LedgerState, held: readonly Held[], shares: ReadonlyMap<Share, ShareId>): void {
+  if ([...shares].every(([share, { serial, key }]) => share.serial === serial && share.key === key)) return;
+  const joining = held.filter(
+    ({ share }) => share !== undefined && (shares.get(share) ?? share).serial !== share.serial,
+  );
+  const before = joining.map(viewOf);
+  for (const one of joining) uncountGrant(state, takenBy(one));
+  for (const one of held)
+    if (one.kind === kinds.grant) removeGrantFromPool(state, one);
+    else removeBorrowFromPool(state, one);
+  for (const one of held) {
+    if (one.share !== undefined) {
+      const { serial, key } = shares.get(one.share) ?? one.share;
+      state.touch(one);
+      one.share = shareOf(state, one.pool, key, serial);
+    }
+    if (one.kind === kinds.grant) addGrantToPool(state, one);
+    else addBorrowToPool(state, one);
+  }
+  for (const [at, one] of joining.entries()) {
+    countGrant(state, takenBy(one));
+    const { inUse, count } = one.pool;
+    state.events.push(
+      { kind: 'movedOut', grant: before[at]!, pool: { inUse, count } },
+      { kind: 'movedIn', grant: viewOf(one) },
+    );
+  }
+}
+
+/** Of the seats of one user's spellings, the oldest assigned one stays. The others become spare. */
+function mergeNamedSeats(state: LedgerState, pool: Pool, held: readonly Held[]): void {
+  const seats = [...pool.names.seats.walk()].filter(({ user }) => user !== '');
+  const uses = byUser(held, userOf);
+  for (const [user, own] of byUser(seats, (seat) => seat.user)) {
+    const [kept, ...others] = own.sort((a, b) => Number(a.isFree) - Number(b.isFree));
+    const key = namedKey(pool, user);
+    const serials = new Set(uses.get(user)?.flatMap(({ share }) => (share?.key === key ? share.serial : [])));
+    const [, ...furtherShares] = [...serials].sort((a, b) => a - b);
+    for (const [at, seat] of others.entries()) makeSpare(state, seat, kept!, furtherShares[at]);
+  }
+}
+
+/** @param share A use that did not fit on the kept seat. The spare seat's next owner has to wait for its end (I3). */
+function makeSpare(state: LedgerState, seat: NamedSeat, kept: NamedSeat, share: number | undefined): void {
+  state.touch(seat);
+  if (!seat.isFree)
+    state.events.push(
+      { kind: 'seatFreed', seat: viewNamedSeat(seat) },
+      { kind: 'seatNamed', seat: viewNamedSeat(kept) },
+    );
+  seat.user = '';
+  seat.isFree = true;
+  seat.leaving = share ?? seat.leaving;
+}
+
+function byUser<One>(all: readonly One[], nameOf: (one: One) => string): ReadonlyMap<string, One[]> {
+  const groups = new Map<string, One[]>();
+  for (const one of all) {
+    const user = foldCase(nameOf(one));
+    if (groups.has(user)) groups.get(user)!.push(one);
+    else groups.set(user, [one]);
+  }
+  return groups;
+}
+
+const userOf = (held: Held): string => (held.kind === kinds.grant ? held.session : held).user;
+const takenBy = (held: Held) => (held.kind === kinds.grant ? held : seatsOf(held));
+const viewOf = (held: Held) => (held.kind === kinds.grant ? viewGrant(held) : viewBorrow(held));
