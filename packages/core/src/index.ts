@@ -39,6 +39,7 @@ export type {
   PoolView,
   QueueView,
   ReservationView,
+  RivalServer,
   SeatsAtEnd,
   SeatsTaken,
   SessionView,

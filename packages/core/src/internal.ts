@@ -73,6 +73,7 @@ export {
   foldedNamesVersion,
   frozenWaitVersion,
   incidentsVersion,
+  lastingYieldVersion,
   leaseExtensionVersion,
   ledgerVersions,
   movedSeatsVersion,

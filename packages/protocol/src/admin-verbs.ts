@@ -368,6 +368,12 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       fields: {},
       result: () => z.object({ holdMs: z.number().describe('the time until checkouts open') }),
     }),
+    verb('otherGone', {
+      help: 'Confirms that the instance to which these servers yield is gone, and records a recovery',
+      role: 'admin',
+      fields: {},
+      result: () => z.object({ holdMs: z.number().describe('the time until the last feature opens') }),
+    }),
     verb('time', {
       help: "License time and the servers' clocks",
       role: 'viewer',

@@ -190,7 +190,7 @@ export const noticeCodes = {
     meaning:
       'Servers with the same license are running as separate instances, for example because more than one server was restored or recovered.',
     advice:
-      'Choose the server whose data you want to keep. For each of the other servers, run `lic repair SERVER --join KEPT`, where KEPT is the server that you chose.',
+      'Choose the server whose data you want to keep. For each of the other servers, run `lic repair SERVER --join KEPT`, where KEPT is the server that you chose. If the kept servers deny checkouts although the other instance is gone, run `lic recover --other-gone`.',
   },
   SERVER_REPLACED: {
     severity: 'critical',

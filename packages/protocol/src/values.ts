@@ -177,7 +177,7 @@ export const nextStepSchema = z.object({
   keeps: z.array(z.string()).optional(),
   /** The command to run, without options for addresses and tokens. */
   command: z.string().optional(),
-  /** For how long checkouts stay closed. */
+  /** The longest time for which a feature stays closed after this step. */
   waitMs: z.number().optional(),
   /** The step in words. Commands are in backticks. */
   text: z.string(),
@@ -225,6 +225,8 @@ export const statusReportSchema = z.object({
   open: z.boolean(),
   /** While `open` is false: the number of features whose own wait is over. Absent if there are none. */
   openFeatures: z.int().optional(),
+  /** Set while the servers yield to another instance: the names of its servers, as far as the log has them. */
+  yieldsTo: z.array(z.string()).optional(),
   /** The hash of the ledger at `hashIndex`. */
   stateHash: z.string().nullable(),
   /** The log index that `stateHash` belongs to. */

@@ -159,6 +159,7 @@ export function createLedger(
       settings: state.settings,
       isOpen: state.isOpen,
       isYielding: state.isYielding,
+      rivals: state.rivals,
       ledgerVersion: state.version,
       recoveredAtMs: state.recoveredAtMs === 0 ? null : state.recoveredAtMs,
       drained: state.drained.size === 0 ? nobody : [...state.drained].sort(),

@@ -19,6 +19,7 @@ import type {
   OverReservedView,
   PoolView,
   QueueView,
+  RivalServer,
   SeatsAtEnd,
   SessionView,
   SignIn,
@@ -197,6 +198,8 @@ export interface LedgerSummary {
    * instance grants).
    */
   readonly isYielding: boolean;
+  /** The servers of the instances that it yields to. Empty if the yielding began before ledger version 16. */
+  readonly rivals: readonly RivalServer[];
   readonly ledgerVersion: number;
   /** License time of the newest `recover`, or null. */
   readonly recoveredAtMs: number | null;

@@ -116,6 +116,7 @@ const wordings: Readonly<Record<string, Wording>> = {
   alertsTest: { forms: ['tested', 'test'], object: () => 'the alerts' },
   backup: { forms: ['took', 'take'], object: () => 'a backup' },
   rollbackAccept: { forms: ['accepted', 'accept'], object: () => 'that all servers run on older copies of their data' },
+  otherGone: { forms: ['confirmed', 'confirm'], object: () => 'that the other instance is gone' },
   timeAccept: { forms: ['accepted', 'accept'], object: () => "the servers' clocks as license time" },
   // A server carries these out itself, and the record does not say whether it has refused.
   repair: {

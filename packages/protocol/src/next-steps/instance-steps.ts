@@ -41,7 +41,7 @@ function recoveryOrderOf({ recoveredAtMs }: InstanceSituation): number {
   return recoveredAtMs ?? 0;
 }
 
-/** Moves the servers outside of an instance into it, one at a time, and then waits until it grants again. */
+/** Moves the servers outside of an instance into it, one at a time, and then lets it grant again. */
 export function joiningSteps(situation: TriadSituation, kept: InstanceSituation): readonly Step[] {
   const other = kept.serving[0] ?? kept.running[0];
   if (other === undefined) return [];
@@ -66,7 +66,8 @@ export function joiningSteps(situation: TriadSituation, kept: InstanceSituation)
     const start: OrderedStart = { action: 'start', server: server.name, why: 'notJoined', after, keepStopped };
     steps.push(...startSteps(situation, server, start), { ...rejoin, server: server.name, why: 'notJoined' });
   }
-  if (kept.yielding !== undefined) steps.push({ action: 'wait', server: other, why: 'yielding', ...kept.yielding });
+  if (kept.yielding !== undefined)
+    steps.push({ action: 'confirmGone', server: other, why: 'yielding', ...kept.yielding });
   return steps;
 }
 

@@ -135,11 +135,11 @@ describe('after the recovery of cedar', () => {
     ],
     [
       'cedar yields',
-      seenBy('ash', [old('ash', 'birch'), recovered({ yielding: { waitMs: hourMs } })]),
+      seenBy('ash', [old('ash', 'birch'), recovered({ yielding: { waitMs: hourMs, endsByRejoin: true } })]),
       [
         'cedar: rejoin ash cedar (otherInstance)',
         'cedar: rejoin birch cedar (otherInstance)',
-        'cedar: wait cedar (yielding)',
+        'cedar: confirmGone cedar (yielding)',
         keepOld,
       ],
     ],
@@ -208,14 +208,16 @@ describe('after the recovery of cedar', () => {
   });
 
   it.each([
-    [{ waitMs: 29 * hourMs }, /stay closed for up to 29 h,/],
-    [{ waitMs: undefined }, /stay closed for up to the longest reclaim timeout,/],
-    [{ waitMs: 1, opensAtMs: recoveredAtMs + 1 }, /^Wait until 2030-01-02 03:05 UTC,/],
-  ])('announces the wait of an instance that yields (%j)', (yielding, text) => {
+    [{ waitMs: 29 * hourMs, endsByRejoin: true }, /^Only if a server of the other instance is permanently lost/],
+    [
+      { waitMs: undefined, endsByRejoin: false },
+      /^Once the servers of the other instance have rejoined or are stopped/,
+    ],
+  ])('says how an instance that yields grants again (%j)', (yielding, text) => {
     const [step] = nextSteps(seenBy('cedar', [instance(names, { yielding })]));
     expect(step?.waitMs).toBe(yielding.waitMs);
     expect(step?.text).toMatch(text);
-    expect(step?.text).toContain('A new leader restarts this wait');
+    expect(step?.command).toBe('lic recover --other-gone');
   });
 });
 
@@ -257,8 +259,11 @@ describe('the steps that follow', () => {
     ],
     [
       'the rejoin of the recovered server to an instance that yields',
-      afterRejoin(seenBy('cedar', [{ ...old('ash', 'birch'), yielding: { waitMs: 1 } }, recovered()]), 'birch'),
-      ['wait cedar (catchingUp)', 'wait ash (yielding)'],
+      afterRejoin(
+        seenBy('cedar', [{ ...old('ash', 'birch'), yielding: { waitMs: 1, endsByRejoin: true } }, recovered()]),
+        'birch',
+      ),
+      ['wait cedar (catchingUp)', 'confirmGone ash (yielding)'],
     ],
     [
       'the rejoin of a server that was resyncing its partner',
@@ -335,7 +340,7 @@ describe('for any separate instances', () => {
       hasLeader: fc.boolean(),
       countsAll: fc.boolean(),
       recoveredAtMs: fc.constantFrom(null, recoveredAtMs, recoveredAtMs + hourMs),
-      yielding: fc.constantFrom(undefined, { waitMs: hourMs }),
+      yielding: fc.constantFrom(undefined, { waitMs: hourMs, endsByRejoin: true }),
     }),
   );
   const separateInstances = fc

@@ -30,7 +30,7 @@ const refused = (code: string) => notice('LINK_REFUSED', '', { about: `${code}/c
 
 const loneOld = seenBy('ash', [old('ash'), recovered()]);
 const onlyCompleteLog = triad(damaged, damaged, isolated);
-const yielding = seenBy('cedar', [instance(names, { yielding: { waitMs: 1 } })]);
+const yielding = seenBy('cedar', [instance(names, { yielding: { waitMs: 1, endsByRejoin: true } })]);
 const sides = [
   { names: ['ash'], hasQuorum: false },
   { names: ['birch', 'cedar'], hasQuorum: true },
@@ -64,11 +64,6 @@ describe('a notice keeps its own advice', () => {
       'for a server that is down while the logs differ',
       about('cedar', 'SERVER_LOST'),
       { ...triad(isolated, leader, down), history: diverged.history },
-    ],
-    [
-      'for closed checkouts, if only one of two alternatives has a wait',
-      notice('CHECKOUTS_CLOSED', ''),
-      seenBy('ash', [old('ash', 'birch'), recovered({ yielding: { waitMs: 1 } })]),
     ],
     ['if the steps are not its remedy', about('ash', 'CLOCK_OFF'), loneOld],
   ])('%s', (_, one, situation) => {
@@ -116,8 +111,7 @@ describe('a notice has one step as its advice', () => {
       triad(diskFailed, down, down),
       /^Once the disk/,
     ],
-    ['for the wait after yielding', notice('CHECKOUTS_CLOSED', ''), yielding, /restarts this wait/],
-    ['for the instance that this one has yielded to', otherInstance, yielding, /restarts this wait/],
+    ['for the instance that this one has yielded to', otherInstance, yielding, /--other-gone/],
     [
       'for a newer instance that is silent',
       otherInstance,

@@ -24,9 +24,6 @@ function stepsFor({ id, code, server }: Notice, steps: readonly NextStep[]): rea
       return steps.filter(({ why }) => why === 'otherHistory');
     case 'LINK_REFUSED':
       return id.startsWith('LINK_REFUSED/OTHER_INSTANCE/') && steps.some(joinsInstances) ? steps : [];
-    case 'CHECKOUTS_CLOSED':
-      // The wait of an alternative has not begun, and may be that of another instance.
-      return steps.filter(({ why, keeps }) => why === 'yielding' && keeps === undefined);
     case 'SERVER_LOST':
       if (steps.some(joinsInstances) && !here.every(isRoutine)) return steps;
       // A running server of the instance to keep has no step of its own, but must not be taken for a stopped one.

@@ -35,12 +35,12 @@ export interface InstanceSituation {
   readonly yielding?: YieldingSituation | undefined;
 }
 
-/** The wait of an instance that yields. */
+/** How an instance that yields can grant again. */
 export interface YieldingSituation {
-  /** How long checkouts stay closed once no other instance grants, ms; undefined if it has not said. */
+  /** The longest time for which a feature stays closed once the other instance is gone, ms; undefined if it has not said. */
   readonly waitMs: number | undefined;
-  /** When checkouts open, in license time; set only while the wait is running. */
-  readonly opensAtMs?: number | undefined;
+  /** Whether the rejoins of the other instance's servers suffice. Otherwise an administrator has to confirm. */
+  readonly endsByRejoin: boolean;
 }
 
 /** The logs of one instance's servers differ, because some were restored from older copies (guarantee M3 Lost disks). */

@@ -21,14 +21,14 @@ const split = seenBy('ash', [old('ash', 'birch'), recovered()]);
 it('a step has only the fields that apply to it', () => {
   const steps = [
     ...nextSteps(triad(leader, standby, down)),
-    ...nextSteps(seenBy('ash', [instance(names, { yielding: { waitMs: undefined } })])),
+    ...nextSteps(seenBy('ash', [instance(names, { yielding: { waitMs: undefined, endsByRejoin: true } })])),
     nextSteps(split).at(-1),
   ];
   const text = expect.any(String);
   const rejoin = { action: 'rejoin', server: 'cedar', other: 'ash', why: 'otherInstance', keeps: ['ash', 'birch'] };
   expect(steps).toStrictEqual([
     { action: 'start', server: 'cedar', why: 'unreachable', text },
-    { action: 'wait', server: 'ash', why: 'yielding', text },
+    { action: 'confirmGone', server: 'ash', why: 'yielding', command: 'lic recover --other-gone', text },
     { ...rejoin, command: 'lic repair cedar --join ash', text },
   ]);
 });

@@ -1,7 +1,5 @@
-import { durationText } from '@lic/core/internal';
 import { commandWord } from '../command-word.ts';
 import type { NextStep } from '../values.ts';
-import type { YieldingSituation } from './situation.ts';
 import type { RecoveryReason, Step } from './step.ts';
 
 type StepTo<Action extends Step['action']> = Step & { readonly action: Action };
@@ -34,6 +32,8 @@ function commandOf(step: Step): string | undefined {
       return 'lic time accept';
     case 'acceptRollback':
       return 'lic recover --rolled-back';
+    case 'confirmGone':
+      return 'lic recover --other-gone';
     default:
       return undefined;
   }
@@ -57,6 +57,8 @@ function textOf(step: Step, command: string): string {
       return `Check the clocks with \`lic time\`, and then run ${command}.`;
     case 'acceptRollback':
       return `Run ${command}.`;
+    case 'confirmGone':
+      return confirmationText(step, command);
     case 'wait':
       return waitText(step);
   }
@@ -116,19 +118,16 @@ function recoveryText(why: RecoveryReason, server: string, command: string): str
 
 function waitText(step: StepTo<'wait'>): string {
   const { server } = step;
-  if (step.why === 'yielding') return yieldingText(step);
   return step.why === 'catchingUp'
     ? `Wait until ${server} has caught up and can vote. \`lic status\` shows its progress.`
     : `Wait until ${server} has a leader. If it has none after a minute, see \`lic status\` on ${server}.`;
 }
 
-function yieldingText({ waitMs, opensAtMs }: YieldingSituation): string {
-  const restart = 'A new leader restarts this wait, so avoid restarting the leader or transferring leadership.';
-  const length = waitMs === undefined ? 'the longest reclaim timeout' : durationText(waitMs);
-  // The time is shown to the minute, and checkouts must be open by then.
-  if (opensAtMs !== undefined)
-    return `Wait until ${timeText(opensAtMs + 59_999)}, when the seats that the other instance granted have expired. ${restart}`;
-  return `Checkouts of all features then stay closed for up to ${length}, because the seats that the other instance granted may still be in use. ${restart}`;
+function confirmationText({ server, endsByRejoin }: StepTo<'confirmGone'>, command: string): string {
+  const wait = 'Each feature then opens after its own reclaim timeout.';
+  return endsByRejoin
+    ? `Only if a server of the other instance is permanently lost, run ${command} on ${server}. Otherwise the last rejoin has the same effect. ${wait}`
+    : `Once the servers of the other instance have rejoined or are stopped, run ${command} on ${server}. ${wait}`;
 }
 
 function timeText(atMs: number): string {

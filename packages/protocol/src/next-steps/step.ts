@@ -39,7 +39,7 @@ type StepKind =
   | { readonly action: 'recover'; readonly why: RecoveryReason }
   | { readonly action: 'acceptTime' | 'acceptRollback'; readonly why: 'otherHistory' }
   | { readonly action: 'wait'; readonly why: 'catchingUp' | 'noLeader' }
-  | ({ readonly action: 'wait'; readonly why: 'yielding' } & YieldingSituation);
+  | ({ readonly action: 'confirmGone'; readonly why: 'yielding' } & YieldingSituation);
 
 /** Why a server has to continue alone. */
 export type RecoveryReason = 'onlyData' | 'onlyCompleteLog' | 'onlyServer' | 'newestData' | 'otherHistory' | 'noLeader';

@@ -36,7 +36,7 @@ function waitingLeader() {
     isNew: false,
     recovery: { isDue: () => false, done },
     hooks: ownBehaviour.termHooks(),
-    rivals: { lead: () => undefined, stop() {}, yielding: () => undefined, recoveredMs: undefined },
+    rivals: { lead: () => undefined, stop() {}, isYielding: false, yieldingEnded() {}, recoveredMs: undefined },
     versionKnownByAll: async () => recoverVersion,
     createSessions: () => ({ stop() {} }),
     async propose({ kind }) {

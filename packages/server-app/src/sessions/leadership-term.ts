@@ -1,14 +1,13 @@
 import { type Denial, parseLicense, type VerifiedLicenses } from '@lic/core';
-import { recoverVersion, refusalError, versionNeededBy } from '@lic/core/internal';
+import { lastingYieldVersion, recoverVersion, refusalError, versionNeededBy } from '@lic/core/internal';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { Unstamped } from '../cluster/replica/propose.ts';
-import type { RivalWatch, Yielding } from '../cluster/rivals/rival-watch.ts';
+import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
 import { OpeningTimer } from './opening-timer.ts';
 import type { SessionService } from './session-service.ts';
-import { yieldingDenial, yieldingNotice } from './yielding-wait.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
 export interface Recovery {
@@ -16,6 +15,9 @@ export interface Recovery {
   /** Called once the recovery is in the log. */
   done(): Promise<void>;
 }
+
+/** Why a recovery is committed. Only `rivalGone` ends the yielding to another instance. */
+type RecoveryCause = 'lostEntries' | 'rivalGone';
 
 /** The check of a shared log for lost entries. */
 export interface LossCheck {
@@ -58,7 +60,7 @@ export interface LeadershipTermParts<Sessions extends TermSessions = SessionServ
   readonly recovery: Recovery;
   readonly losses?: LossCheck | undefined;
   readonly hooks: TermHooks;
-  readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs' | 'yielding'>;
+  readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs' | 'isYielding' | 'yieldingEnded'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
   readonly versionKnownByAll: () => Promise<number | null>;
 }
@@ -118,7 +120,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
    * Records that the log may have lost entries. Each feature opens again when its wait is over.
    * Throws `NOT_IN_CONTROL`, and what `Propose` throws.
    */
-  async recover(): Promise<void> {
+  async recover(cause: RecoveryCause = 'lostEntries'): Promise<void> {
     const term = this.#term;
     if (term === null || this.#sessions === undefined)
       throw new LicError('NOT_IN_CONTROL', 'This server is not serving requests now. Send the request to the leader.', {
@@ -128,7 +130,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
     this.#stopOpening();
     const ordinal = ++this.#recoveriesBegun;
     try {
-      await this.#recover();
+      await this.#recover(cause);
     } finally {
       // A recovery that has failed may still have closed checkouts.
       const isNewest = this.#term === term && ordinal === this.#recoveriesBegun;
@@ -136,30 +138,19 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
     }
   }
 
-  /** Gives `NOT_OPEN_YET` and `OTHER_INSTANCE` the time at which this leader opens the feature. */
+  /** Gives `NOT_OPEN_YET` the time at which this leader opens the feature. */
   withOpeningTime(denial: Denial): Denial {
-    if (denial.code === 'NOT_OPEN_YET') return this.#opening?.withOpeningTime(denial) ?? denial;
-    const leftMs = denial.code === 'OTHER_INSTANCE' ? this.yielding()?.leftMs : undefined;
-    return leftMs === undefined ? denial : yieldingDenial(denial, leftMs, this.#parts.clock.stampMs());
-  }
-
-  /** The wait of an instance that yields. It ends no sooner than the wait after a recovery. */
-  yielding(): Yielding | undefined {
-    const yielding = this.#parts.rivals.yielding();
-    if (yielding?.leftMs === undefined) return yielding;
-    return { ...yielding, leftMs: Math.max(yielding.leftMs, this.#opening?.leftMs ?? 0) };
+    return denial.code === 'NOT_OPEN_YET' ? (this.#opening?.withOpeningTime(denial) ?? denial) : denial;
   }
 
   /** The features that can be checked out while others still wait after forming or a recovery. */
   openFeatures(): readonly string[] {
-    return this.yielding() === undefined ? (this.#opening?.openFeatures() ?? []) : [];
+    return this.#parts.rivals.isYielding ? [] : (this.#opening?.openFeatures() ?? []);
   }
 
   /** While the instance yields, no feature opens when the wait after a recovery says. */
   notices(): readonly Notice[] {
-    const yielding = this.yielding();
-    if (yielding === undefined) return this.#opening?.notices() ?? [];
-    return yielding.leftMs === undefined ? [] : [yieldingNotice(yielding.leftMs)];
+    return this.#parts.rivals.isYielding ? [] : (this.#opening?.notices() ?? []);
   }
 
   async #begin(term: number): Promise<void> {
@@ -169,7 +160,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
       if (this.#term !== term) return;
       if (ledger.summary().licenseHash === null) await this.#initialize();
       if (hooks.catchUp !== undefined) await hooks.catchUp();
-      if (hasLostEntries || recovery.isDue()) await this.#recover();
+      if (hasLostEntries || recovery.isDue()) await this.#recover('lostEntries');
       // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
       const missed = this.#newOpening(this.#waitedMs());
       if (!ledger.summary().isOpen && missed.isDue) await missed.commit();
@@ -233,13 +224,21 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
    * Records in the log that entries which only other servers had are lost. Until that entry is committed, nothing is
    * granted and no other server is a member.
    */
-  async #recover(): Promise<void> {
-    const { propose, ledger, recovery, logger, rivals, runtime } = this.#parts;
+  async #recover(cause: RecoveryCause): Promise<void> {
+    const { propose, ledger, recovery, logger, rivals, runtime, hooks } = this.#parts;
     // A server that does not know these rules is fenced until it is updated.
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
-    const { reply } = await propose(this.#parts.hooks.recoverCommand());
+    const endsYielding = cause === 'rivalGone';
+    const { isYielding, ledgerVersion } = ledger.summary();
+    // Under earlier ledger versions every recovery ends the yielding, so the next entry begins it again.
+    const yieldsAgain = isYielding && !endsYielding && ledgerVersion < lastingYieldVersion;
+    const [{ reply }] = await Promise.all([
+      propose({ ...hooks.recoverCommand(), ...(endsYielding && { endsYielding }) }),
+      yieldsAgain && propose({ kind: 'yield', on: true }),
+    ]);
     if (reply.kind === 'rejected') throw refusalError(reply);
+    if (endsYielding) rivals.yieldingEnded();
     rivals.recoveredMs = runtime.monotonic();
     this.#parts.losses?.recovered();
     await recovery.done();

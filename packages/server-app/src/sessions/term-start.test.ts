@@ -3,7 +3,6 @@ import { errorCode, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import type { Yielding } from '../cluster/rivals/rival-watch.ts';
 import { ownBehaviour } from '../lifecycle/composition/own-behaviour.ts';
 import { LeadershipTerm, type LeadershipTermParts } from './leadership-term.ts';
 import { licenseText } from './testing/licenses.ts';
@@ -49,7 +48,7 @@ function newServer(change: (parts: Parts) => Partial<Parts> = () => ({})) {
         own.onFailed(error, retry);
       },
     },
-    rivals: { lead: () => undefined, stop() {}, yielding: () => undefined, recoveredMs: undefined },
+    rivals: { lead: () => undefined, stop() {}, isYielding: false, yieldingEnded() {}, recoveredMs: undefined },
     versionKnownByAll: async () => ledgerVersions.max,
     createSessions() {
       servedAfter.push([...log]);
@@ -272,34 +271,9 @@ describe('the wait after forming', () => {
   });
 });
 
-describe('an instance that yields', () => {
-  const denial = { code: 'OTHER_INSTANCE', feature: 'cad', requested: 1, message: 'Denied.' } as const;
-
-  /** 20 s into the wait after forming. */
-  async function yieldingFor(yielding: Yielding | undefined) {
-    const server = newServer(({ rivals }) => ({ isNew: false, rivals: { ...rivals, yielding: () => yielding } }));
-    server.term.gained(1);
-    await server.pass(commitMs + 20_000);
-    return server;
-  }
-
-  it.each([
-    [10_000, holdMs - 20_000, '53 s'],
-    [58_000, 58_000, '58 s'],
-  ])('for %i ms more opens in %i ms, after both waits', async (ownMs, leftMs, words) => {
-    const { term, clock } = await yieldingFor({ waitMs: 100_000, leftMs: ownMs });
-    expect(term.yielding()).toEqual({ waitMs: 100_000, leftMs });
-    expect(term.openFeatures()).toEqual([]);
-    expect(term.notices()).toMatchObject([{ text: expect.stringMatching(`another instance.* in ${words}`) }]);
-    expect(term.withOpeningTime(denial)).toMatchObject({
-      earliestMs: clock.stampMs() + leftMs,
-      message: expect.stringMatching(`^Denied\\. Seats .* in about ${words}`),
-    });
-    expect(term.withOpeningTime({ ...denial, code: 'NO_SEATS' })).toEqual({ ...denial, code: 'NO_SEATS' });
-  });
-
-  it('promises no time while its rival is there', async () => {
-    const { term } = await yieldingFor({ waitMs: 100_000, leftMs: undefined });
-    expect([term.yielding()?.leftMs, term.notices(), term.withOpeningTime(denial)]).toEqual([undefined, [], denial]);
-  });
+it('an instance that yields promises no time, although the wait after forming is running', async () => {
+  const { term, pass } = newServer(({ rivals }) => ({ isNew: false, rivals: { ...rivals, isYielding: true } }));
+  term.gained(1);
+  await pass(commitMs + 20_000);
+  expect([term.openFeatures(), term.notices()]).toEqual([[], []]);
 });

@@ -1,6 +1,6 @@
 import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces/internal';
-import { troubleCodeOf } from '@lic/protocol';
+import { type StatusReport, troubleCodeOf } from '@lic/protocol';
 import type { NextStep } from '@lic/protocol/internal';
 import type { RecoverySurvey } from './recovery-survey.ts';
 import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
@@ -49,6 +49,33 @@ export function previewRollback(leader: RecoverySurvey | undefined): RecoveryPre
   };
 }
 
+/** What is known about an instance that yields. Both are undefined if none of its servers has answered. */
+export interface YieldingFacts {
+  readonly leader: RecoverySurvey | undefined;
+  readonly report: StatusReport | undefined;
+  /** Whether a server of an instance that does not yield has answered too, with a quorum. */
+  readonly isGranting: boolean;
+}
+
+/** The preview of `lic recover --other-gone`. */
+export function previewOtherGone({ leader, report, isGranting }: YieldingFacts): RecoveryPreview {
+  const isNeedless = report !== undefined && report.yieldsTo === undefined;
+  const other = report?.yieldsTo?.join(' and ') || 'its servers';
+  const warning = isGranting
+    ? 'Warning: the other instance is still running, and granting seats.'
+    : "Warning: the servers can't tell a dead instance from a cut link. If the other instance is still running, seats will be granted twice.";
+  return {
+    heading: 'The servers would stop waiting for the other instance:',
+    consequences: isNeedless
+      ? ['These servers are not waiting for another instance, so the confirmation would be rejected.']
+      : otherGoneConsequences,
+    ...(leader === undefined || isNeedless ? { details: [] } : ledgerFacts(leader)),
+    warning: isNeedless
+      ? []
+      : [warning, `  Hint: first make sure that the other instance is stopped on ${other}, and stays stopped.`],
+  };
+}
+
 /** The servers that must stay stopped after this recovery. */
 export function silentServersOf(survey: RecoverySurvey): SilentServers {
   const { name, others = [], answered } = survey;
@@ -94,6 +121,13 @@ const rollbackConsequences = [
   'Seats borrowed since the copy was made will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.',
   'The license, policy, administrators, named users and metered units will revert to their state in the restored copy. Reapply any changes made since that copy was taken.',
   'A "recovered" entry will be added to the usage record, and the ROLLED_BACK notice will be cleared.',
+];
+
+const otherGoneConsequences = [
+  'All servers of this instance keep running, with their grants and data.',
+  'Checkouts of each feature resume once its longest reclaim timeout has elapsed, because seats that the other instance granted may still be in use.',
+  "The other instance's data is not merged. Its borrowed seats will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.",
+  'A "recovered" entry will be added to the usage record, and all sign-ins will end.',
 ];
 
 function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening'> {

@@ -8,7 +8,13 @@ import { type KnownServer, resolveAccess, resolveServers } from '../../remote/se
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administer, administering, printAnswer } from './admin.ts';
 import { printNextSteps } from './next-steps.ts';
-import { previewRecovery, previewRollback, type RecoveryPreview, silentServersOf } from './recovery-preview.ts';
+import {
+  previewOtherGone,
+  previewRecovery,
+  previewRollback,
+  type RecoveryPreview,
+  silentServersOf,
+} from './recovery-preview.ts';
 import { type RecoverySurvey, surveyServer } from './recovery-survey.ts';
 import { type RepairOptions, rejoin } from './rejoin.ts';
 import { newInstanceAdvice, printWarning, type SilentServers } from './stay-stopped.ts';
@@ -17,6 +23,7 @@ import { newInstanceAdvice, printWarning, type SilentServers } from './stay-stop
 export interface RecoverOptions extends AdminOptions {
   readonly yes?: boolean;
   readonly rolledBack?: boolean;
+  readonly otherGone?: boolean;
   /** The boot id of the process to keep, or `true` for the process that receives the request. */
   readonly keep?: true | string;
 }
@@ -42,11 +49,16 @@ export function form(options: AdminOptions): Promise<number> {
 /** `lic recover [SERVER]`: without `--yes` it only prints the consequences. */
 export async function recover(server: string | undefined, options: RecoverOptions): Promise<number> {
   const { keep, yes } = options;
+  if (options.otherGone === true) {
+    if ((server ?? keep ?? options.rolledBack) !== undefined)
+      throw usageError('--other-gone applies to all servers: omit the server name, --keep and --rolled-back.');
+    return confirmOtherGone(options);
+  }
   if (options.rolledBack === true) {
     if ((server ?? keep) !== undefined)
       throw usageError('--rolled-back applies to all servers: omit the server name and --keep.');
     if (yes === true) return admin({ verb: 'rollbackAccept' }, options);
-    return notConfirmed(previewRollback(await surveyLeader(options)), options);
+    return notConfirmed(previewRollback(await surveyLeader(await askServersIfKnown(options), options)), options);
   }
   if (keep !== undefined)
     return send({ verb: 'recover', keep }, server ?? (await duplicatedServer(keep, options)), options);
@@ -59,9 +71,25 @@ export async function recover(server: string | undefined, options: RecoverOption
   return administering(options, run, await targetFirst(target, options));
 }
 
+/** The configured servers may belong to both instances, so the request goes to those that say that they yield. */
+async function confirmOtherGone(options: RecoverOptions): Promise<number> {
+  const answers = await (options.yes === true ? askServers(options) : askServersIfKnown(options));
+  const yielding = answers.filter((answer) => 'report' in answer && answer.report.yieldsTo !== undefined);
+  const asked = yielding.length > 0 ? yielding : answers;
+  if (options.yes === true) {
+    const servers = asked.map(({ server }) => server);
+    return administer(servers, { verb: 'otherGone' }, options);
+  }
+  const isGranting = answers.some((answer) => !asked.includes(answer) && 'report' in answer && answer.report.quorum);
+  const facts = { leader: await surveyLeader(asked, options), report: bestReport(asked), isGranting };
+  return notConfirmed(previewOtherGone(facts), options);
+}
+
 /** Undefined if no leader is found. */
-async function surveyLeader(options: AdminOptions): Promise<RecoverySurvey | undefined> {
-  const answers = await askServersIfKnown(options);
+async function surveyLeader(
+  answers: readonly StatusAnswer[],
+  options: AdminOptions,
+): Promise<RecoverySurvey | undefined> {
   const leader = bestReport(answers)?.servers.find(({ state }) => state === 'in-control');
   return leader && surveyServer(leader.name, answers, options);
 }

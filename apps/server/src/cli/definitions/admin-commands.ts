@@ -255,6 +255,10 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       '--rolled-back',
       "accept and record the loss of data after all servers' data directories were restored from older copies",
     )
+    .option(
+      '--other-gone',
+      'confirm that the other instance of the license is gone, so that servers which deny checkouts with OTHER_INSTANCE grant seats again',
+    )
     .action(runs(loadRecovery, 'recover'));
   admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(
     runs(() => import('../admin/backup.ts'), 'backup'),

@@ -7,6 +7,7 @@ import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import type { Administrator } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
+import { noteRejoin } from './triad-commands.ts';
 
 /** The part of the state that a change of administrators reads and writes. */
 type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs'> & {
@@ -59,6 +60,7 @@ export function applyAct(state: LedgerState, { by, verb, role, about, fields, ow
     for (const server of state.ownActions.keys())
       if (serverBy(state, server) === undefined) state.ownActions.delete(server);
     state.ownActions.set(own.server, own.id);
+    if (verb === 'rejoin') noteRejoin(state, own.server);
   }
   state.events.push({
     kind: 'act',

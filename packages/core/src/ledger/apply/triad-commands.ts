@@ -6,7 +6,7 @@ import type {
   WaitedCommand,
   YieldCommand,
 } from '../commands/commands.ts';
-import { lostEntriesVersion } from '../contract/ledger-versions.ts';
+import { lastingYieldVersion, lostEntriesVersion } from '../contract/ledger-versions.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { beginWait } from '../terms/begin-wait.ts';
@@ -35,10 +35,10 @@ export function applyWaited(state: LedgerState, { totalMs }: WaitedCommand): Led
 }
 
 /** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close until those have expired. */
-export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): LedgerReply {
+export function applyRecover(state: LedgerState, { isHosted, endsYielding }: RecoverCommand): LedgerReply {
   // A host installs renewals unattended, so the lost entries may well have had a license with the default lease.
   beginWait(state, isHosted === true ? state.leases.baseHoldMs : 0);
-  state.isYielding = false;
+  if (endsYielding === true || state.version < lastingYieldVersion) endYielding(state);
   state.recoveredAtMs = state.timeMs;
   // All sign-ins end, because the recovered log may lack their sign-outs.
   if (state.version >= lostEntriesVersion) state.signIns.clear();
@@ -50,12 +50,34 @@ export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): 
 /**
  * Closes checkouts while another instance of the license grants, or opens them again. Grants and queue entries stay.
  */
-export function applyYield(state: LedgerState, { on }: YieldCommand): LedgerReply {
+export function applyYield(state: LedgerState, { on, rival }: YieldCommand): LedgerReply {
+  if (on && rival !== undefined && state.version >= lastingYieldVersion) addRival(state, rival);
   if (state.isYielding === on) return ok;
-  state.isYielding = on;
+  if (on) state.isYielding = true;
+  else endYielding(state);
   state.isRescanDue = true;
   state.events.push({ kind: 'yieldChanged' });
   return ok;
+}
+
+/** Each server is in one instance, so a newer meeting replaces what an older one has shown. */
+function addRival(state: LedgerState, { instance, servers }: NonNullable<YieldCommand['rival']>): void {
+  for (const server of servers) {
+    const isLicensed = state.license!.servers.some(({ key }) => key === server);
+    const isKnown = state.rivals.some((one) => one.server === server && one.instance === instance);
+    if (!isLicensed || isKnown) continue;
+    state.rivals = [...state.rivals.filter((one) => one.server !== server), { server, instance, hasRejoined: false }];
+  }
+}
+
+/** A server has recorded its `lic repair --join` in this log, so it has left any other instance. */
+export function noteRejoin(state: LedgerState, server: string): void {
+  state.rivals = state.rivals.map((one) => (one.server === server ? { ...one, hasRejoined: true } : one));
+}
+
+function endYielding(state: LedgerState): void {
+  state.isYielding = false;
+  state.rivals = [];
 }
 
 export function applyDrain(state: LedgerState, { server, on }: Pick<DrainCommand, 'server' | 'on'>): LedgerReply {

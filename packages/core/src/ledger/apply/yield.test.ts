@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { incidentsVersion } from '../contract/ledger-versions.ts';
+import { incidentsVersion, lastingYieldVersion } from '../contract/ledger-versions.ts';
 import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 
@@ -38,9 +38,43 @@ describe('a ledger that yields to another instance', () => {
     expect(fixture.reply(assign)).toMatchObject({ kind: 'granted' });
   });
 
-  it('is a new instance after a recovery', () => {
+  it('keeps yielding through a recovery, unless that ends it, and then waits', () => {
     const fixture = new LedgerFixture(features);
     fixture.run({ kind: 'yield', on: true });
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'opened' });
+    expect(fixture.client('ann').checkout('compare')).toMatchObject(denied);
+    fixture.run({ kind: 'recover', endsYielding: true });
+    expect(fixture.client('bob').checkout('compare')).toMatchObject({ denial: { code: 'NOT_OPEN_YET' } });
+  });
+
+  it('remembers the licensed servers of its rival, and which of them have rejoined, until the end', async () => {
+    const fixture = new LedgerFixture(features);
+    const [server = '', other = ''] = fixture.ledger.license()!.servers.map(({ key }) => key);
+    const meet = (instance: string) =>
+      fixture.run({ kind: 'yield', on: true, rival: { instance, servers: [server, 'unlicensed'] } });
+    const act = (verb: string, by: string) =>
+      fixture.run({ kind: 'act', by, verb, role: 'admin', about: '', own: { server: by, id: verb }, doneMs: 1 });
+    meet('first');
+    act('repair', server);
+    act('rejoin', other);
+    expect(fixture.ledger.summary().rivals).toEqual([{ server, instance: 'first', hasRejoined: false }]);
+    act('rejoin', server);
+    meet('first');
+    const copy = createLedger({ verifyLicense: () => {} });
+    await copy.restore(fixture.ledger.snapshot());
+    expect(copy.summary().rivals).toEqual([{ server, instance: 'first', hasRejoined: true }]);
+    meet('second');
+    expect(fixture.ledger.summary().rivals).toEqual([{ server, instance: 'second', hasRejoined: false }]);
+    fixture.run({ kind: 'recover', endsYielding: true });
+    expect(fixture.ledger.summary().rivals).toEqual([]);
+  });
+
+  it('records no rival before its ledger version, where every recovery ends the yielding', () => {
+    const fixture = new LedgerFixture(features, { ledgerVersion: lastingYieldVersion - 1 });
+    const servers = fixture.ledger.license()!.servers.map(({ key }) => key);
+    fixture.run({ kind: 'yield', on: true, rival: { instance: 'other', servers } });
+    expect(fixture.ledger.summary()).toMatchObject({ isYielding: true, rivals: [] });
     fixture.run({ kind: 'recover' });
     expect(fixture.ledger.summary()).toMatchObject({ isYielding: false, isOpen: false });
   });

@@ -121,6 +121,8 @@ export const adminCommandFields = {
   recover: {
     /** Set by a hosted server. Otherwise queued checkouts no longer depend on their personal keys. */
     isHosted: optional(boolean),
+    /** The instance that the ledger yields to is gone. Before ledger version 16, every recovery ends the yielding. */
+    endsYielding: optional(boolean),
   },
 
   /**

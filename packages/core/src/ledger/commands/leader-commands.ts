@@ -1,3 +1,4 @@
+import { licenseLimits } from '../../license/license.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type ClockStep, clockSteps } from '../contract/time-views.ts';
 import { licenses } from './admin-commands.ts';
@@ -134,5 +135,9 @@ export const leaderCommandFields = {
    * Begins or ends the time in which new seats and units are denied, because another instance of the license grants
    * them (guarantee M9 One instance grants). From ledger version 9 on.
    */
-  yield: { on: boolean },
+  yield: {
+    on: boolean,
+    /** The instance that grants, and the identity keys of its servers. Recorded from ledger version 16 on. */
+    rival: optional(object({ instance: name, servers: list(name, licenseLimits.serversMax) })),
+  },
 };

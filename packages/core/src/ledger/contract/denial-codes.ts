@@ -121,7 +121,7 @@ export const denialCodes = {
     states: 'one instance of a license grants',
     retryable: true,
     explanation:
-      'Another set of servers is serving this license, or was until recently. Ask the administrator, who can see the next steps with lic status.',
+      'Another set of servers is serving this license, or was until recently. Ask the administrator to rejoin those servers (see lic status), or to confirm that they are gone with lic recover --other-gone.',
   },
   QUEUE_FULL: {
     source: 'server',

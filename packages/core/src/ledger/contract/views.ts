@@ -274,3 +274,12 @@ export interface DirectoryGroupView {
   /** The members, keyed by user name after `foldCase`. */
   readonly members: ReadonlyMap<string, DirectoryMember>;
 }
+
+/** A server of an instance that the ledger yields to (guarantee M9 One instance grants). */
+export interface RivalServer {
+  /** Its identity key. */
+  readonly server: string;
+  readonly instance: string;
+  /** Whether it has since left that instance for this one, by `lic repair --join`. */
+  readonly hasRejoined: boolean;
+}

@@ -23,6 +23,7 @@ import {
   incidentsVersion,
   knowsVersion,
   type LedgerVersionRange,
+  lastingYieldVersion,
   leaseExtensionVersion,
   ledgerVersions,
   nameMatchingVersion,
@@ -33,7 +34,7 @@ import {
   termsVersion,
   timeStepsVersion,
 } from '../contract/ledger-versions.ts';
-import type { Acknowledgement, Administrator, SignIn } from '../contract/views.ts';
+import type { Acknowledgement, Administrator, RivalServer, SignIn } from '../contract/views.ts';
 import {
   streamAcknowledgements,
   streamAdministrators,
@@ -64,6 +65,7 @@ import type {
   Session,
   Share,
 } from './records.ts';
+import { streamRivals } from './rival-servers.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 import { TimeSteps } from './time-steps.ts';
@@ -121,6 +123,8 @@ export class LedgerState {
   openingWait: OpeningWait | undefined;
   /** Another instance of the license grants (guarantee M9 One instance grants). */
   isYielding = false;
+  /** The servers of the instances that it yields to. From ledger version 16 on. */
+  rivals: readonly RivalServer[] = [];
   /** License time of the first entry. */
   formedAtMs = 0;
   /** License time of the newest `recover`; 0: there was none. */
@@ -474,6 +478,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= leaseExtensionVersion) state.leaseExtensionMs = stream.uint(state.leaseExtensionMs);
   if (state.version >= supersededVersion) streamPairs(stream, state.supersededBy, [...state.supersededBy]);
   if (state.version >= incidentsVersion) state.isYielding = flag(stream, state.isYielding);
+  if (state.version >= lastingYieldVersion && state.isYielding) state.rivals = streamRivals(stream, state.rivals);
   if (state.version >= acknowledgementsVersion) streamAcknowledgements(stream, state.acknowledgements);
   if (state.version >= signInsVersion) streamSignIns(stream, state.signIns, state.usedTokens);
   if (state.version >= formerLicensesVersion) state.formerLicenseHashes = names(stream, state.formerLicenseHashes);

@@ -30,3 +30,14 @@ export const rollbackAccept: Verb<'rollbackAccept'> = async ({ clock, ledger, re
     result: { holdMs },
   };
 };
+
+/** Ends the yielding to another instance while all servers stay members (guarantee M9 One instance grants). */
+export const otherGone: Verb<'otherGone'> = async ({ ledger, confirmOtherGone }) => {
+  await confirmOtherGone();
+  const holdMs = ledger.openingWait()?.longestMs ?? ledger.longestHoldMs();
+  return {
+    message:
+      'The servers have recorded that the other instance is gone. Each feature opens once the seats that it granted have expired; `lic status` shows when. Its servers must stay stopped until they rejoin.',
+    result: { holdMs },
+  };
+};

@@ -60,6 +60,8 @@ export interface VerbContext
   readonly signer: Pick<UsageSigner, 'signAll'>;
   /** Records in the log that entries may be lost. */
   readonly recover: () => Promise<void>;
+  /** Ends the yielding to another instance, with a recovery. See `YieldEnding.confirm`. */
+  readonly confirmOtherGone: () => Promise<void>;
   readonly failback: FailbackController;
   /** The context of a checkout of these features at this moment. */
   readonly contextOf: (features: readonly string[]) => RequestContext;

@@ -26,7 +26,7 @@ export const prioritySchema = z.object({
   ledgerVersion: z.int().optional(),
   /** The ranks of the servers that its leader can't reach over the network. */
   cutFrom: z.array(z.int()).optional(),
-  /** If it yields: how long it goes on yielding once its rival is gone, ms. */
+  /** If it yields: the longest time for which a feature stays closed once its rival is gone, ms. */
   quietMs: z.int().min(0).optional(),
   /** It is about to lose its quorum, or may be, so no server may join it. See `Departures`. */
   isDissolving: z.boolean().optional(),
@@ -67,7 +67,7 @@ export function prevails(one: RivalPriority, other: RivalPriority): boolean {
   if (one.isYielding !== other.isYielding) return other.isYielding;
   const newer = (one.recovery?.atMs ?? 0) - (other.recovery?.atMs ?? 0);
   const byName = one.instance < other.instance;
-  // Only facts that never change count here, so that the same instance wins each meeting until it grants again.
+  // Only facts that never change count here, so that the same instance wins each meeting.
   if (one.isYielding) return newer === 0 ? byName : newer > 0;
   if (newer > 0 && isStale(other, one)) return true;
   if (newer < 0 && isStale(one, other)) return false;

@@ -4,11 +4,11 @@ import { RivalSightings } from './rival-sightings.ts';
 
 it('places a peer where it was seen last: in this instance, or in another', () => {
   const sightings = new RivalSightings(createVirtualWorld({ seed: 1 }).runtime('ash'));
-  const place = () => [sightings.wasLinked('cedar'), sightings.last('cedar')?.instance];
-  expect(place()).toEqual([false, undefined]);
+  const place = () => sightings.last('cedar')?.instance;
+  expect(place()).toBeUndefined();
   sightings.note('cedar', 'other', 'none');
   sightings.noteLink('cedar');
-  expect(place()).toEqual([true, undefined]);
+  expect(place()).toBeUndefined();
   sightings.note('cedar', 'other', 'none');
-  expect(place()).toEqual([false, 'other']);
+  expect(place()).toBe('other');
 });

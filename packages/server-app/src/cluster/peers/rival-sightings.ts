@@ -20,7 +20,6 @@ interface Meetings {
 export class RivalSightings {
   readonly #runtime: Runtime;
   readonly #meetings = new Map<PeerId, Meetings>();
-  readonly #linked = new Set<PeerId>();
 
   constructor(runtime: Runtime) {
     this.#runtime = runtime;
@@ -32,18 +31,11 @@ export class RivalSightings {
     const ledBefore = before?.instance === instance ? before.led : undefined;
     const led = typeof offer === 'string' ? ledBefore : { priority: offer, atMs };
     this.#meetings.set(peer, { instance, lastMs: atMs, led });
-    this.#linked.delete(peer);
   }
 
   /** A link to the peer has come up, so the peer is in no other instance. */
   noteLink(peer: PeerId): void {
     this.#meetings.delete(peer);
-    this.#linked.add(peer);
-  }
-
-  /** Whether the peer had a link to this server when it was last seen. False if it has not been seen. */
-  wasLinked(peer: PeerId): boolean {
-    return this.#linked.has(peer);
   }
 
   /** What the peer has shown since this time, monotonic ms. */

@@ -163,7 +163,6 @@ export class RivalMeetings implements RivalHandler {
     );
     const ranksOf = (ids: readonly PeerId[]): number[] => ids.map((id) => roster.rankOf(id));
     const consensus = status.consensus?.status();
-    const yielding = watch.yielding();
     return {
       vendor: sha256Hex(license.vendor),
       instance: peers.instance,
@@ -175,7 +174,7 @@ export class RivalMeetings implements RivalHandler {
       ...(consensus && { members: ranksOf(joinedMembers(consensus)), voters: ranksOf(roster.voters) }),
       ledgerVersion: ledger.summary().ledgerVersion,
       cutFrom: ranksOf(peers.peers().filter((peer) => isNetworkFailure(peers.failureOf(peer)?.reason))),
-      ...(yielding && { quietMs: Math.ceil(yielding.waitMs) }),
+      ...(watch.isYielding && { quietMs: Math.ceil(ledger.longestHoldMs()) }),
       ...(!keepsQuorum && { isDissolving: true }),
     };
   }

@@ -1,9 +1,9 @@
+import { lastingYieldVersion, ledgerVersions } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { type PeerId, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { RivalPriority } from '../peers/rival-priority.ts';
-import { RivalSightings } from '../peers/rival-sightings.ts';
 import { viewIn } from '../replica/server-status.test.fixture.ts';
 import { PeerRoster } from '../roster/peer-roster.ts';
 import { RivalWatch } from './rival-watch.ts';
@@ -14,18 +14,19 @@ const goneMs = 10_000;
 const theirs: RivalPriority = { vendor: '', instance: 'other', serial: 1, rank: 3, servedMs: 0, isYielding: false };
 
 /** The server `ash`, which has been up for a while. It has a link to `birch`, and has lost that to `cedar`. */
-async function setUp(feature: { readonly leaseSeconds?: number } = {}) {
+async function setUp({ failures = 0, ledgerVersion = ledgerVersions.current as number } = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('ash');
-  const settings = { leaseMs: 1_000 * (feature.leaseSeconds ?? 60), drift: 0.01, marginMs: 1_000 };
-  const fixture = new LedgerFixture([{ name: 'cad', count: 9 }], { settings: { ...settings, allowShortLeases: true } });
+  const settings = { leaseMs: 60_000, drift: 0.01, marginMs: 1_000 };
+  const fixture = new LedgerFixture([{ name: 'cad', count: 9 }], {
+    settings: { ...settings, allowShortLeases: true },
+    ledgerVersion,
+  });
   const roster = new PeerRoster(() => {});
   roster.licensed(['ash', 'birch', 'cedar'].map((id, at) => ({ id, name: id, rank: at + 1, addresses: [] })));
-  const sightings = new RivalSightings(runtime);
   const links = new Map<PeerId, 'up' | 'lost' | 'never'>([['cedar', 'lost']]);
   const link = (peer: PeerId): void => {
     links.set(peer, 'up');
-    sightings.noteLink(peer);
   };
   link('birch');
   const watch = new RivalWatch({
@@ -36,13 +37,15 @@ async function setUp(feature: { readonly leaseSeconds?: number } = {}) {
     ledger: fixture.ledger,
     status: { view: () => viewIn('in-control') },
     roster,
-    sightings,
     peers: {
       peers: () => ['birch', 'cedar'],
       isUp: (peer) => links.get(peer) === 'up',
       lastContactMs: (peer) => (links.get(peer) === 'never' ? undefined : 0),
     },
-    propose: async (command) => fixture.run(command),
+    async propose(command) {
+      if (failures-- > 0) throw new Error('The log is busy.');
+      return fixture.run(command);
+    },
     raiseVersion: async () => {},
   });
   const pass = (forMs: number) => world.run({ forMs });
@@ -54,7 +57,6 @@ async function setUp(feature: { readonly leaseSeconds?: number } = {}) {
     link,
     pass,
     meet(outcome: 'won' | 'lost') {
-      sightings.note('cedar', theirs.instance, theirs);
       watch.met({ peer: 'cedar', theirs, isLost: outcome === 'lost' });
       return world.settle();
     },
@@ -64,67 +66,42 @@ async function setUp(feature: { readonly leaseSeconds?: number } = {}) {
 }
 
 describe('an instance that has lost a meeting', () => {
-  it.each([
-    [60, holdMs],
-    [2, goneMs],
-  ])('with leases of %i s grants nothing for %i ms after the last one', async (leaseSeconds, waitMs) => {
-    const { watch, pass, meet, grants } = await setUp({ leaseSeconds });
+  it('grants nothing, however long its rival is silent and whoever leads, and names the way out', async () => {
+    const { watch, pass, meet, grants, notices } = await setUp();
     void watch.lead();
     await meet('lost');
-    await pass(5_000);
-    await meet('lost');
-    await pass(waitMs - 1);
-    expect(grants()).toBe(false);
-    await pass(1);
-    expect(grants()).toBe(true);
-  });
-
-  it('tells the rest of its wait once the rival has missed a meeting', async () => {
-    const { watch, pass, meet } = await setUp();
+    expect(notices()).toEqual([expect.stringMatching(/served by cedar.*denies new checkouts.*--other-gone/)]);
+    await pass(100 * holdMs);
+    watch.stop();
     void watch.lead();
-    expect(watch.yielding()).toBeUndefined();
-    await meet('lost');
-    await pass(2_999);
-    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: undefined });
-    await pass(1);
-    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: holdMs - 3_000 });
+    await pass(100 * holdMs);
+    expect([grants(), watch.possibleRival()]).toEqual([false, 'cedar']);
+    expect(notices()).toEqual([expect.stringMatching(/^Another instance was granting.*--other-gone` on this one\.$/)]);
   });
 
-  it('stops reporting a rival that has joined it, but still waits for the seats of that rival', async () => {
+  it('keeps yielding when a link to the rival comes up, since the rival may be a copy with that key', async () => {
     const { watch, link, pass, meet, grants, notices } = await setUp();
     void watch.lead();
     await meet('lost');
-    expect(notices()).toEqual([expect.stringMatching(/served by cedar.*denies new checkouts/)]);
-    await pass(1_000);
     link('cedar');
-    expect(notices()).toEqual([]);
-    expect(watch.yielding()).toEqual({ waitMs: holdMs, leftMs: holdMs - 1_000 });
-    expect(watch.possibleRival()).toBeUndefined();
-    expect(grants()).toBe(false);
-  });
-
-  it('reports a rival that is gone until it grants again', async () => {
-    const { watch, pass, meet, notices } = await setUp();
-    void watch.lead();
-    await meet('lost');
-    await pass(goneMs);
-    expect(notices()).toEqual([expect.stringMatching(/^Another instance was recently granting/)]);
-    await pass(holdMs);
-    expect(notices()).toEqual([]);
-  });
-
-  it('begins its wait again under a new leader, which expects the rival wherever it has no link', async () => {
-    const { watch, pass, meet, grants } = await setUp();
-    void watch.lead();
-    await meet('lost');
-    watch.stop();
     await pass(2 * holdMs);
-    expect(watch.yielding()).toBeUndefined();
+    expect([grants(), notices()]).toEqual([false, [expect.stringContaining('--other-gone')]]);
+  });
+
+  it('repeats a failed proposal without a further meeting', async () => {
+    const { watch, pass, meet, grants } = await setUp({ failures: 2 });
     void watch.lead();
-    await pass(holdMs - 1);
-    expect([grants(), watch.possibleRival()]).toEqual([false, 'cedar']);
-    await pass(1);
-    expect([grants(), watch.possibleRival()]).toEqual([true, undefined]);
+    await meet('lost');
+    expect(watch.isHalted).toBe(true);
+    await pass(1_000);
+    expect([watch.isHalted, grants()]).toEqual([false, false]);
+  });
+
+  it('says during a held upgrade that a rejoin does not suffice', async () => {
+    const { watch, meet, notices } = await setUp({ ledgerVersion: lastingYieldVersion - 1 });
+    void watch.lead();
+    await meet('lost');
+    expect(notices()).toEqual([expect.stringContaining('Until the upgrade is finalized')]);
   });
 });
 

@@ -1,15 +1,11 @@
-import { durationText, incidentsVersion } from '@lic/core/internal';
-import { errorCode, type PeerId, type Timer } from '@lic/interfaces';
+import { incidentsVersion, lastingYieldVersion } from '@lic/core/internal';
+import { errorCode, type PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
-import { backoff } from '@lic/runtime/internal/async';
 import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 import type { MemberContext } from '../replica/context.ts';
 
 export interface RivalWatchParts
-  extends Pick<
-    MemberContext,
-    'runtime' | 'logger' | 'timing' | 'ledger' | 'roster' | 'propose' | 'sightings' | 'self'
-  > {
+  extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'ledger' | 'roster' | 'propose' | 'self'> {
   readonly status: Pick<MemberContext['status'], 'view'>;
   readonly peers: Pick<MemberContext['peers'], 'peers' | 'isUp' | 'lastContactMs'>;
   /**
@@ -26,22 +22,12 @@ export interface Meeting {
   readonly isLost: boolean;
 }
 
-/** The wait of an instance that yields, as its leader times it. */
-export interface Yielding {
-  /** The whole wait, which begins when the rival is gone, ms. */
-  readonly waitMs: number;
-  /** The rest of the wait, ms; undefined while the rival is still there. */
-  readonly leftMs: number | undefined;
-}
-
 /** Times of {@link RivalWatch}. Servers without a link dial each other at least every 10 rounds. */
-const rivalLimits = {
+export const rivalLimits = {
   /** A rival counts as gone after this many rounds without a message from it. */
   goneRounds: 100,
   /** A new leader waits at most this many rounds for a meeting with a rival that grants. */
   meetingRounds: 30,
-  /** The longest time for which an instance yields to a rival that is gone, unless the longest hold is longer, ms. */
-  quietMsMax: 3_600_000,
   /** The same incident is recorded at most once in this time, ms. */
   incidentEveryMs: 24 * 3_600_000,
   /** The most incidents in that time. */
@@ -49,11 +35,13 @@ const rivalLimits = {
 } as const;
 
 const yieldingText = 'This instance denies new checkouts, but keeps its existing grants and data.';
+const confirmationText = 'Once the other instance is gone, run `lic recover --other-gone` on this one.';
+const heldUpgradeText = 'Until the upgrade is finalized, that is also necessary after a rejoin.';
 
 /**
  * Reacts to meetings with other instances of the license (guarantee M9 One instance grants): makes
- * this instance yield and grant again, and reports and records rivals. The log records that the instance yields, so
- * that no failover or restart ends the yielding.
+ * this instance yield, and reports and records rivals. The log records that the instance yields, so that no failover
+ * or restart ends it. Only `YieldEnding` does.
  */
 export class RivalWatch {
   /** When this server recovered its instance, monotonic ms; undefined if it has not since its start. */
@@ -79,15 +67,6 @@ export class RivalWatch {
    * that can't record it.
    */
   #hasLost = false;
-  /**
-   * How often this instance has granted again. Each time doubles the next wait, so that a flapping link soon gains
-   * nothing.
-   */
-  #resumptions = 0;
-  #resume: Timer | undefined;
-  /** When `#resume` fires, and when this leader last lost a meeting, monotonic ms. */
-  #resumeMs = 0;
-  #lostMs = -Infinity;
   #onMet: (() => void) | undefined;
 
   constructor(parts: RivalWatchParts) {
@@ -108,13 +87,9 @@ export class RivalWatch {
     return this.#hasLost && !this.#parts.ledger.summary().isYielding;
   }
 
-  /** Undefined unless this server leads an instance that yields. */
-  yielding(): Yielding | undefined {
-    if (!this.#isLeader || !this.isYielding) return undefined;
-    const { runtime, timing } = this.#parts;
-    const nowMs = runtime.monotonic();
-    const hasRival = !this.#haveAllJoined() && nowMs - this.#lostMs < rivalLimits.meetingRounds * timing.roundMs;
-    return { waitMs: this.#quietMs(), leftMs: hasRival ? undefined : Math.max(1, this.#resumeMs - nowMs) };
+  /** Whether a rival that grants has answered since this time, monotonic ms. */
+  hasSeenGranting(sinceMs: number): boolean {
+    return this.#grantingMs >= sinceMs;
   }
 
   /**
@@ -125,7 +100,6 @@ export class RivalWatch {
     const { runtime, timing } = this.#parts;
     this.#isLeader = true;
     this.#firstLedMs ??= runtime.monotonic();
-    if (this.isYielding) this.#resumeAfter(this.#quietMs());
     if (this.isYielding || !this.#isRecent(this.#grantingMs)) return undefined;
     return new Promise((resolve) => {
       this.#onMet = resolve;
@@ -137,7 +111,11 @@ export class RivalWatch {
   stop(): void {
     this.#isLeader = false;
     this.#hasLost = false;
-    this.#resume?.cancel();
+  }
+
+  /** The log has recorded that the other instance is gone. */
+  yieldingEnded(): void {
+    this.#hasLost = false;
   }
 
   /** A server of another instance has answered this server, which need not be the leader. */
@@ -152,14 +130,9 @@ export class RivalWatch {
   met(meeting: Meeting): void {
     if (!this.#isLeader) return;
     const { peer, theirs, isLost } = meeting;
-    const nowMs = this.#parts.runtime.monotonic();
-    this.#metMs.set(peer, nowMs);
-    this.#servingMs.set(peer, nowMs);
-    if (isLost) {
-      this.#hasLost = true;
-      this.#lostMs = nowMs;
-      this.#resumeAfter(this.#quietMs());
-    }
+    this.#metMs.set(peer, this.#parts.runtime.monotonic());
+    this.answered(peer, theirs);
+    if (isLost) this.#hasLost = true;
     void this.#log(meeting);
     if (isLost || !theirs.isYielding) this.#onMet?.();
   }
@@ -169,7 +142,7 @@ export class RivalWatch {
     const { runtime, peers } = this.#parts;
     // A server with a link belongs to this instance, whatever it was before a rejoin.
     const unlinked = peers.peers().filter((peer) => !peers.isUp(peer));
-    const sinceMs = runtime.monotonic() - this.#leastQuietMs();
+    const sinceMs = runtime.monotonic() - this.#heldForMs();
     const serving = unlinked.find((peer) => (this.#servingMs.get(peer) ?? -Infinity) > sinceMs);
     if (serving !== undefined) return serving;
     if (this.isYielding) return unlinked[0];
@@ -192,17 +165,16 @@ export class RivalWatch {
   }
 
   #text(): string | undefined {
+    const { ledger, roster } = this.#parts;
     const names = this.#recentNames(this.#metMs);
-    if (names !== '')
-      return `This license is also served by ${names}, with different data. ${this.isYielding ? yieldingText : 'Only this instance grants seats.'}`;
-    if (!this.isYielding || this.#haveAllJoined()) return undefined;
-    return `Another instance was recently granting seats under this license. ${yieldingText} This instance will resume granting seats once the other instance has not been detected for ${durationText(this.#quietMs())}.`;
-  }
-
-  /** Whether every other server was in this instance when it was last seen, so that no other instance is left. */
-  #haveAllJoined(): boolean {
-    const { roster, sightings, self } = this.#parts;
-    return roster.servers.every(({ id }) => id === self || sightings.wasLinked(id));
+    const served = `This license is also served by ${names}, with different data.`;
+    if (!this.isYielding) return names === '' ? undefined : `${served} Only this instance grants seats.`;
+    const { rivals, ledgerVersion } = ledger.summary();
+    const recorded = rivals.map(({ server }) => roster.nameOf(server)).sort();
+    const where = recorded.length === 0 ? '' : ` on ${recorded.join(' and ')}`;
+    const cause = names === '' ? `Another instance was granting seats under this license${where}.` : served;
+    const held = ledgerVersion < lastingYieldVersion ? ` ${heldUpgradeText}` : '';
+    return `${cause} ${yieldingText} ${confirmationText}${held}`;
   }
 
   /** The servers that have recently answered for another instance, and have not joined this one since. */
@@ -222,19 +194,35 @@ export class RivalWatch {
 
   /**
    * Proposes the parts of a meeting's outcome that are not in the log yet. A failed proposal is repeated after the next
-   * meeting.
+   * meeting, and until the log says that this instance yields.
    */
   async #log(meeting: Meeting): Promise<void> {
-    const { ledger, logger, propose, raiseVersion } = this.#parts;
+    const { runtime, timing, ledger, logger, propose, raiseVersion } = this.#parts;
     const isInForce = (): boolean => ledger.summary().ledgerVersion >= incidentsVersion;
     try {
       if (!isInForce()) await raiseVersion();
       if (!isInForce()) return;
-      if (this.isHalted) await propose({ kind: 'yield', on: true });
+      const rival = this.#unrecordedRival(meeting);
+      if (this.isHalted || rival !== undefined) await propose({ kind: 'yield', on: true, ...(rival && { rival }) });
       await this.#record(meeting);
     } catch (error) {
       logger.debug('could not yet log contact with another instance', { code: errorCode(error) });
+      if (this.isHalted) runtime.setTimer(timing.roundMs, () => void this.#log(meeting), { keepAlive: false });
     }
+  }
+
+  /** The instance that this one has lost to, and those of its servers that the log does not name yet. */
+  #unrecordedRival({ peer, theirs, isLost }: Meeting): { instance: string; servers: PeerId[] } | undefined {
+    const { ledger, roster, peers, self } = this.#parts;
+    const { rivals, ledgerVersion } = ledger.summary();
+    if (!this.isYielding || !isLost || theirs.isYielding || ledgerVersion < lastingYieldVersion) return undefined;
+    const { instance, members = [] } = theirs;
+    // An old instance still counts the servers that have left it as members.
+    const servers = roster.servers
+      .filter(({ id, rank }) => id === peer || (members.includes(rank) && id !== self && !peers.isUp(id)))
+      .map(({ id }) => id)
+      .filter((id) => !rivals.some((one) => one.server === id && one.instance === instance));
+    return servers.length === 0 ? undefined : { instance, servers };
   }
 
   async #record({ peer, theirs }: Meeting): Promise<void> {
@@ -257,34 +245,8 @@ export class RivalWatch {
   }
 
   /** How long after a rival is gone its clients may still hold seats, ms. */
-  #leastQuietMs(): number {
+  #heldForMs(): number {
     const { ledger, timing } = this.#parts;
     return Math.max(ledger.longestHoldMs(), rivalLimits.goneRounds * timing.roundMs);
-  }
-
-  /** How long a rival must be gone before this instance grants again, ms. */
-  #quietMs(): number {
-    const leastMs = this.#leastQuietMs();
-    return Math.max(leastMs, backoff(this.#resumptions, { min: leastMs, max: rivalLimits.quietMsMax }));
-  }
-
-  #resumeAfter(waitMs: number): void {
-    this.#resume?.cancel();
-    this.#resumeMs = this.#parts.runtime.monotonic() + waitMs;
-    this.#resume = this.#parts.runtime.setTimer(waitMs, () => void this.#grantAgain(), { keepAlive: false });
-  }
-
-  async #grantAgain(): Promise<void> {
-    const { ledger, logger, propose, timing } = this.#parts;
-    const timer = this.#resume;
-    this.#hasLost = false;
-    try {
-      if (ledger.summary().isYielding) await propose({ kind: 'yield', on: false });
-    } catch {
-      if (this.#isLeader && this.#resume === timer) this.#resumeAfter(timing.roundMs);
-      return;
-    }
-    this.#resumptions++;
-    logger.warn('the other instance of this license is gone, and checkouts are open again');
   }
 }

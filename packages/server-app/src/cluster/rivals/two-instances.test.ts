@@ -30,7 +30,7 @@ it('a later instance ends no seat of the one that grants, and grants none itself
   expect(await bob.checkout()).toMatchObject({ denial: { code: 'OTHER_INSTANCE' } });
 });
 
-it('a leader describes its instance in each offer, and reports a rival only until that has joined', async () => {
+it('a leader describes its instance in each offer, and on a shared log yields until an administrator confirms', async () => {
   const triad = await startPrimary();
   const offers: Offer[] = [];
   const rival: RivalHandler = {
@@ -68,7 +68,7 @@ it('a leader describes its instance in each offer, and reports a rival only unti
   expect(granting).not.toHaveProperty('quietMs');
 
   const secondary = await startBeside(triad, 'secondary');
-  expect(await nextOffer()).toMatchObject({ isYielding: true, quietMs: 50_000 });
+  expect(await nextOffer()).toMatchObject({ isYielding: true, quietMs: expect.any(Number) });
   await triad.until(() => secondary.inspect().state === 'standby');
   const yielding = await nextOffer();
   expect(yielding).toMatchObject({ cutFrom: [] });
@@ -78,15 +78,11 @@ it('a leader describes its instance in each offer, and reports a rival only unti
     (await triad.during(triad.leader.server.status())).noticeDetails.map(({ code }) => code);
   await triad.during(peers.stop());
   triad.network.killHost('tertiary');
-  // A change of another link says nothing about the rival, so the wait for its seats has not begun.
-  triad.network.resetAll('primary', 'secondary');
-  await triad.pass();
-  const beforeJoining = await noticeCodes();
-  expect(beforeJoining).toContain('OTHER_INSTANCE');
-  expect(beforeJoining).not.toContain('CHECKOUTS_CLOSED');
   const joined = await startBeside(triad, 'tertiary');
   await triad.until(() => joined.inspect().state === 'standby');
-  const afterJoining = await noticeCodes();
-  expect(afterJoining).not.toContain('OTHER_INSTANCE');
-  expect(afterJoining).toContain('CHECKOUTS_CLOSED');
+  await triad.pass();
+  const { noticeDetails } = await triad.during(triad.leader.server.status());
+  const advice = expect.stringContaining('lic recover --other-gone');
+  expect(noticeDetails).toContainEqual(expect.objectContaining({ code: 'OTHER_INSTANCE', advice }));
+  expect(await noticeCodes()).not.toContain('CHECKOUTS_CLOSED');
 });

@@ -7,6 +7,7 @@ import { RecoveryService } from '../../admin/recovery/recovery-service.ts';
 import { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { YieldEnding } from '../../cluster/rivals/yield-ending.ts';
 import type { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import type { AdminComponents, ComposedServer, LayerParts, Member } from './components.ts';
 
@@ -55,9 +56,12 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
 export function composeMemberAdmin(
   { administrators, alerts, reports, behaviour }: ComposedServer,
   context: MemberContext,
-  parts: Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
+  parts: Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & {
+    readonly borrows: BorrowService;
+    readonly yieldEnding: YieldEnding;
+  },
 ): AdminService {
-  const { failback, signer, directory, borrows, states, term } = parts;
+  const { failback, signer, directory, borrows, states, term, yieldEnding } = parts;
   const { ledger, isHalted } = context;
   return new AdminService({
     failback,
@@ -70,6 +74,7 @@ export function composeMemberAdmin(
     userVerbs: behaviour.userVerbs,
     backups: new BackupService({ signer, states, ...context }),
     recover: () => term.recover(),
+    confirmOtherGone: () => yieldEnding.confirm(),
     withOpeningTime: (denial) => term.withOpeningTime(denial),
     freeInMs: (grant) => term.sessions?.activity.freeInMs(grant) ?? ledger.endingHoldMs(grant),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: isHalted() },

@@ -2,6 +2,7 @@ import { ledgerVersions } from '@lic/core/internal';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import { supportedVersion } from '../../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
+import { YieldEnding } from '../../cluster/rivals/yield-ending.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
 import { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import { IncidentRecorder } from '../../observe/watchers/incident-recorder.ts';
@@ -91,7 +92,16 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     sessionHooks: behaviour.sessionHooks(context),
   });
   const directory = new DirectorySync(context);
-  const admin = composeMemberAdmin(server, context, { failback, states, borrows, term, signer, directory });
+  const yieldEnding = new YieldEnding({ rivals, recover: () => term.recover('rivalGone'), ...context });
+  const admin = composeMemberAdmin(server, context, {
+    failback,
+    states,
+    borrows,
+    term,
+    signer,
+    directory,
+    yieldEnding,
+  });
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
@@ -124,6 +134,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       new IncidentRecorder(context),
       new EndingAgeExchange({ endingAges, onOlder: (grant) => term.sessions?.endingAged(grant), ...context }),
       rollbacks,
+      yieldEnding,
       ...detectors,
       ...(losses ? [losses] : []),
     ],

@@ -29,7 +29,6 @@ export function composeObserve({
     addresses: options.checksAddresses === true ? addressCheck : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
-    yielding: () => server().member?.term.yielding(),
     openFeatures: () => server().member?.term.openFeatures() ?? [],
     notices: () => [
       ...relayWatch.notices(server().hub.relayed(choosesServer)),

@@ -38,7 +38,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         endingAges.applied(event, index);
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
-        if (kind === 'drainChanged' || kind === 'yieldChanged') status.changed();
+        if (kind === 'drainChanged' || kind === 'yieldChanged' || kind === 'recovered') status.changed();
         if (kind === 'recovered') rollbacks.recovered();
       }
       signerGuard.undecided.applied(result, command, signerGuard);

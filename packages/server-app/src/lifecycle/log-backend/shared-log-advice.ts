@@ -15,7 +15,7 @@ const refusedAdvice =
 export function sharedLogAdvice({ id, code, server }: Notice, { quorum, servers }: States): string | undefined {
   if (code === 'ROLLED_BACK') return 'Run `lic recover --rolled-back` to accept the data loss.';
   if (code === 'OTHER_INSTANCE' || id.startsWith('LINK_REFUSED/OTHER_INSTANCE/'))
-    return 'Decide which of the two shared logs to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged.';
+    return 'Decide which of the two shared logs to keep. Configure every server to use that log, and restart the servers that you changed. The other log is left unchanged. If the servers on the kept log deny checkouts, then run `lic recover --other-gone`.';
   if (code !== 'NO_QUORUM' && code !== 'SERVER_TROUBLE') return undefined;
   const concerned = servers.filter(({ name }) => server === undefined || name === server);
   const restored = concerned.find(mayHaveSeenRestore);

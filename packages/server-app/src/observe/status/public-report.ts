@@ -24,6 +24,7 @@ const publicReportFields: PublicFields<StatusReport> = {
   oldestRelease: true,
   licenseHash: true,
   licenseTime: true,
+  yieldsTo: true,
   stateHash: true,
   servers: {
     name: true,

@@ -7,7 +7,6 @@ import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
-import { yieldingNotice } from '../../sessions/yielding-wait.ts';
 import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
 
 const facts = usualFacts('standby');
@@ -79,11 +78,6 @@ it('has the next steps also if the reporting server is being replaced', async ()
   expect((await reports.report(true)).nextSteps).toMatchObject([{ command: 'lic repair server-b' }]);
   // A repair of the reporting server must not be taken for one of another server.
   expect((await reports.situation())?.self).not.toBe('server-b');
-});
-
-it('warns of a new leader during the wait for another instance, also on a shared log', async () => {
-  const reports = reportsBeside(facts, { logRules: { isLogShared: true }, notices: () => [yieldingNotice(60_000)] });
-  expect((await reports.report(true)).notices).toEqual([expect.stringContaining('A new leader restarts this wait')]);
 });
 
 it('is built locally and marked stale if the answer of the leader is unreadable', async () => {

@@ -36,9 +36,9 @@ import { type TriadSituationParts, triadSituationOf } from './triad-situation.ts
 export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'sightings'>,
     Pick<ServerSurveyParts, 'calls' | 'timing' | 'facts' | 'addresses' | 'relayed'>,
-    Pick<TriadSituationParts, 'logRules' | 'yielding'> {
+    Pick<TriadSituationParts, 'logRules'> {
   readonly peers: ServerSurveyParts['peers'] & TriadSituationParts['peers'];
-  readonly clock: ServerSurveyParts['clock'] & TriadSituationParts['clock'];
+  readonly clock: ServerSurveyParts['clock'] & Pick<ServerContext['clock'], 'stampMs'>;
   readonly status: Pick<ServerStatus, 'view' | 'onChange' | 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** See `LeadershipTerm.openFeatures`. */
@@ -292,6 +292,7 @@ export class StatusService {
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
       ...(openFeatures.size > 0 && { openFeatures: openFeatures.size }),
+      ...(summary.isYielding && { yieldsTo: summary.rivals.flatMap(({ server }) => nameOf(server) ?? []) }),
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,

@@ -1,5 +1,5 @@
 import type { ConfiguredMember, PeerId } from '@lic/interfaces';
-import { absentIncarnation, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { absentIncarnation } from '@lic/interfaces/internal';
 import { notice } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';
@@ -170,9 +170,9 @@ describe('beside the recovered cedar', () => {
       [...keepCedar, keepOld],
     ],
     [
-      'the choice of its data includes its wait if it yields',
+      'the choice of its data includes the end of its yielding',
       withBirch([cedar, { ...recovered, isYielding: true }]),
-      [...keepCedar, 'cedar: wait cedar (yielding)', keepOld],
+      [...keepCedar, 'cedar: confirmGone cedar (yielding)', keepOld],
     ],
     ["the link comes first if birch can't reach it", birchWith(unlinked(cedar, 'timeout')), needsLink],
     ["the link comes first if it can't reach birch", withBirch([cedar, { ...recovered, cutFrom: [2] }]), needsLink],
@@ -215,22 +215,6 @@ describe('on the recovered ash', () => {
       [...keepAsh, 'birch+cedar: rejoin ash cedar (otherInstance)'],
     ],
   ])('%s', expectSteps);
-});
-
-describe('the wait of an instance that yields', () => {
-  const stepFor = async (leftMs: number | undefined) => {
-    const parts = { yielding: () => ({ waitMs: hourMs, leftMs }) };
-    return (await reportIn({ facts: { ...ashAndBirch, [cedar]: standby }, parts })).nextSteps;
-  };
-
-  it('is announced in full until it has begun', async () => {
-    expect(await stepFor(undefined)).toMatchObject([{ waitMs: hourMs, text: expect.not.stringContaining('UTC') }]);
-  });
-
-  it('then ends at a license time', async () => {
-    const waitMs = 5 * minuteMs;
-    expect(await stepFor(waitMs)).toMatchObject([{ waitMs, text: expect.stringContaining('2026-06-01 00:05 UTC') }]);
-  });
 });
 
 describe('when the logs differ', () => {

@@ -1,5 +1,6 @@
 // Collects what one server knows into the input of `nextSteps`.
 
+import { lastingYieldVersion } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
 import { absentIncarnation } from '@lic/interfaces/internal';
 import {
@@ -15,19 +16,15 @@ import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import { joinedMembers } from '../../cluster/rivals/instance-members.ts';
-import type { Yielding } from '../../cluster/rivals/rival-watch.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import type { Survey } from './server-survey.ts';
 
 export interface TriadSituationParts extends Pick<ServerContext, 'runtime' | 'timing' | 'sightings'> {
   readonly logRules: Pick<ServerContext['logRules'], 'isLogShared'>;
-  readonly ledger: Pick<ServerContext['ledger'], 'summary'>;
-  readonly clock: Pick<ServerContext['clock'], 'stampMs'>;
+  readonly ledger: Pick<ServerContext['ledger'], 'summary' | 'longestHoldMs'>;
   readonly peers: Pick<TriadPeers, 'self' | 'isHeard' | 'failureOf'>;
   readonly status: Pick<ServerStatus, 'consensus'>;
   readonly roster: Pick<PeerRoster, 'servers' | 'voters'>;
-  /** Undefined unless this server leads an instance that yields. */
-  readonly yielding?: () => Yielding | undefined;
 }
 
 /** An instance with its voters, which decide whether it can still have a leader. */
@@ -63,11 +60,9 @@ export function triadSituationOf(parts: TriadSituationParts, survey: Survey): Tr
 }
 
 function ownInstance(parts: TriadSituationParts, { gathered }: Survey): VotingInstance {
-  const { ledger, clock, peers, roster } = parts;
+  const { ledger, peers, roster } = parts;
   const { recoveredAtMs } = ledger.summary();
   const running = namesWhere(roster.servers, ({ id }) => gathered.has(id) || peers.isHeard(id));
-  const yielding = parts.yielding?.();
-  const leftMs = yielding?.leftMs;
   return {
     seen: running,
     running,
@@ -75,8 +70,17 @@ function ownInstance(parts: TriadSituationParts, { gathered }: Survey): VotingIn
     members: namesWhere(roster.servers, ({ id }) => !hasMissedBeginning(parts, id)),
     voters: namesWhere(roster.servers, ({ id }) => roster.voters.includes(id)),
     recoveredAtMs,
-    yielding: yielding && { waitMs: leftMs ?? yielding.waitMs, opensAtMs: leftMs && clock.stampMs() + leftMs },
+    yielding: ownYielding(parts),
   };
+}
+
+function ownYielding({ ledger, peers }: TriadSituationParts): InstanceSituation['yielding'] {
+  const { isYielding, rivals } = ledger.summary();
+  const haveAllRejoined = rivals.length > 0 && rivals.every(({ hasRejoined }) => hasRejoined);
+  if (!isYielding || haveAllRejoined) return undefined;
+  // A rival's key is linked if its server has lost its data, or if the rival is a copy. No rejoin will follow then.
+  const canRejoin = rivals.every(({ server, hasRejoined }) => hasRejoined || !peers.isHeard(server));
+  return { waitMs: ledger.longestHoldMs(), endsByRejoin: rivals.length > 0 && canRejoin };
 }
 
 /** Whether the instance was recovered or formed without this server, which may then have data of an earlier one. */
@@ -116,7 +120,10 @@ function otherInstance(parts: TriadSituationParts, seen: readonly PeerEndpoint[]
     members: namesWhere(roster.servers, ({ rank }) => members.includes(rank)),
     voters: namesWhere(roster.servers, ({ rank }) => voters.includes(rank)),
     recoveredAtMs: priority?.recovery?.atMs ?? null,
-    yielding: priority?.isYielding === true ? { waitMs: priority.quietMs } : undefined,
+    yielding:
+      priority?.isYielding === true
+        ? { waitMs: priority.quietMs, endsByRejoin: (priority.ledgerVersion ?? 0) >= lastingYieldVersion }
+        : undefined,
   };
 }
 

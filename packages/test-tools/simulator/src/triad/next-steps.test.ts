@@ -4,16 +4,7 @@ import type { StatusReport } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
-import {
-  answers,
-  openingMs,
-  recover,
-  recoveredOnThird,
-  rejoin,
-  start,
-  startStale,
-  twoSeats,
-} from './rivals.test.fixture.ts';
+import { openingMs, recover, recoveredOnThird, rejoin, start, startStale, twoSeats } from './rivals.test.fixture.ts';
 
 const siteA = ['primary', 'secondary-1'];
 const statusOn = (cluster: Cluster, rank: number) => cluster.status(cluster.server(rank));
@@ -80,50 +71,12 @@ it('a recovery is not ascribed to the server that leads afterwards', { tags: 'sl
   expect(stepsOf(report)).toEqual(['start primary', 'lic repair primary --join secondary-1']);
 });
 
-it('the wait of an instance that has yielded is announced, and then has an end', { tags: 'slow' }, async () => {
-  const unused = { name: 'simulate', version: '1.0', count: 1, leaseSeconds: 86_400 };
-  const cluster = await recoveredBehindCutLink({ ...twoSeats, features: [...twoSeats.features, unused] });
-  const announced = /stay closed for up to 2\d h.* A new leader restarts this wait/;
+it('the end of the yielding is announced, with the confirmation as the last resort', { tags: 'slow' }, async () => {
+  const cluster = await recoveredBehindCutLink(twoSeats);
+  const announced = /permanently lost, run `lic recover --other-gone` on secondary-2.* its own reclaim timeout/;
   for (const rank of [1, 3]) expect(adviceIn(await statusOn(cluster, rank)).join(' ')).toMatch(announced);
   expect(codesOf(await statusOn(cluster, 3))).not.toContain('CHECKOUTS_CLOSED');
   expect((await previewOf(cluster, 1, 3)).nextSteps?.at(-1)?.text).toMatch(announced);
-
-  for (const rank of [1, 2]) {
-    await rejoin(cluster, rank, 3);
-    await cluster.run(3_000);
-  }
-  const report = await statusOn(cluster, 3);
-  expect(report.noticeDetails).toMatchObject([
-    {
-      code: 'CHECKOUTS_CLOSED',
-      text: expect.stringMatching(/^Checkouts of all features are suspended.* allowed in 2\d h/),
-      advice: expect.stringMatching(/^Wait until .* UTC, .* A new leader restarts this wait/),
-    },
-  ]);
-  expect(report).not.toHaveProperty('openFeatures');
-  const leader = await cluster.leader();
-  const session = await cluster.session(leader);
-  const denial = {
-    code: 'OTHER_INSTANCE',
-    message: expect.stringMatching(/Checkouts open in about 2\d h[^.]*, unless a new leader restarts this wait\.$/),
-  };
-  const answer = await session.checkout();
-  expect(answer).toMatchObject({ denial });
-
-  const explain = { verb: 'explain', user: 'ann', host: 'desk', feature: 'compare', count: 1 } as const;
-  const explained = await (await cluster.link(leader)).admin(leader.adminToken, explain);
-  expect(explained).toMatchObject({ result: denial, message: answer.t === 'denied' && answer.denial.message });
-});
-
-it('checkouts open when the status has said, after an instance has yielded', { tags: 'slow' }, async () => {
-  const cluster = await recoveredBehindCutLink({ ...twoSeats, settings: { leaseMs: 20_000 }, failback: 'sticky' });
-  for (const rank of [1, 2]) await rejoin(cluster, rank, 3);
-  await cluster.run(3_000);
-  const leftMs = (await statusOn(cluster, 3)).nextSteps?.at(-1)?.waitMs ?? 0;
-  await cluster.run(leftMs - 1_000);
-  expect(await answers(cluster)).toEqual({ 3: 'OTHER_INSTANCE' });
-  await cluster.run(1_100);
-  expect(await answers(cluster)).toEqual({ 3: 'granted' });
 });
 
 it('the status counts the features that have opened after a recovery', { tags: 'slow' }, async () => {

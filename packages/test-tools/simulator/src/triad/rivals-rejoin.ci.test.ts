@@ -99,11 +99,11 @@ describe('the old servers rejoin the recovered one', () => {
     expect(await answers(cluster)).toEqual({ 1: 'granted', 3: 'OTHER_INSTANCE' });
     const holdMs = cluster.server(1).server.inspect().ledger.longestHoldMs();
     expect(await rejoin(cluster, 1, 3)).toMatchObject({
-      result: { nextSteps: expect.arrayContaining([expect.objectContaining({ action: 'wait', why: 'yielding' })]) },
+      result: { nextSteps: expect.arrayContaining([expect.objectContaining({ action: 'confirmGone' })]) },
     });
     expect(await rejoin(cluster, 2, 3)).toMatchObject(answered);
     await cluster.run(holdMs);
-    expect(Object.values(await answers(cluster))).toEqual(['OTHER_INSTANCE']);
+    expect(Object.values(await answers(cluster))).not.toContain('granted');
     await expectOneTriad(cluster);
   });
 });
@@ -299,12 +299,12 @@ describe('the advice', () => {
     const cluster = await recoveredBehindCutLine();
     const all = new Set<string>();
     for (const rank of [1, 2, 3]) for (const advice of await adviceOf(cluster, rank)) all.add(advice);
-    expect([...all].map((advice) => advice.match(/To keep .*?:|`.*?`|Checkouts .*? \d+ s/g))).toEqual([
+    expect([...all].map((advice) => advice.match(/To keep .*?:|`.*?`/g))).toEqual([
       [
         'To keep the data of secondary-2:',
         '`lic repair primary --join secondary-2`',
         '`lic repair secondary-1 --join secondary-2`',
-        'Checkouts of all features then stay closed for up to 10 s',
+        '`lic recover --other-gone`',
         'To keep the data of primary and secondary-1:',
         '`lic repair secondary-2 --join primary`',
       ],

@@ -4,6 +4,7 @@ import { Cluster } from '../cluster/cluster.ts';
 import {
   answers,
   backUp,
+  confirmOtherGone,
   incidents,
   isolateAll,
   openingMs,
@@ -62,8 +63,10 @@ describe('of several instances of one license, one grants', () => {
     const render = holder.consumeMessage({ feature: 'render', count: 1 });
     expect(await holder.link.ask(render)).toMatchObject({ denial: { code: denied } });
 
-    // The queue is served again once the rivals are gone.
+    // The queue is served again once the rivals are confirmed to be gone.
     for (const rank of [2, 3]) cluster.server(rank).kill();
+    await beatFor(1);
+    await (await cluster.link(first)).sendAdmin(first.adminToken, { verb: 'otherGone' });
     await beatFor(quietMs / 1_000 + 2);
     expect(ledger.summary()).toMatchObject({ queued: 0, grants: 2 });
     expect(await rivalNotices(cluster, first)).toEqual([]);
@@ -93,6 +96,8 @@ describe('of several instances of one license, one grants', () => {
     expect(cluster.server(2).state).toBe('standby');
     cluster.server(3).kill();
     await cluster.run(quietMs + 1_000);
+    await confirmOtherGone(cluster, cluster.server(1));
+    await cluster.run(openingMs);
     expect(await answers(cluster)).toEqual({ 1: 'granted' });
   });
 
@@ -150,19 +155,5 @@ describe('an instance that yields', () => {
       cluster.network.heal();
       await cluster.run(4_000);
     }
-  });
-
-  it('grants again when its rival is gone, and waits twice as long if that one has come back', async () => {
-    const cluster = await staleAndRecovered();
-    cutOffThird(cluster);
-    await cluster.run(quietMs + 1_000);
-    expect(await answers(cluster)).toEqual({ 1: 'granted', 3: 'granted' });
-    cluster.network.heal();
-    await cluster.run(4_000);
-    cutOffThird(cluster);
-    await cluster.run(2 * quietMs - 2_000);
-    expect(await answers(cluster)).toEqual({ 1: denied, 3: 'granted' });
-    await cluster.run(3_000);
-    expect(await answers(cluster)).toEqual({ 1: 'granted', 3: 'granted' });
   });
 });

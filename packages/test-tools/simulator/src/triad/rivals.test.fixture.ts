@@ -9,7 +9,7 @@ import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { keyPair, vendor } from '../cluster/cluster-license.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';
 
-/** With a lease of 2 s the longest hold is shorter than this time, for which an instance yields at least, ms. */
+/** With a lease of 2 s the longest hold is shorter than this time, after which a silent rival counts as gone, ms. */
 export const quietMs = 10_000;
 /** The longest hold, and time for an election, ms. */
 export const openingMs = 5_000;
@@ -86,6 +86,11 @@ export async function startStale(cluster: Cluster): Promise<void> {
 export async function recover(cluster: Cluster, server: ClusterServer): Promise<void> {
   const answer = await (await cluster.link(server)).admin(server.adminToken, { verb: 'recover' });
   if (answer.t !== 'adminAnswer') throw new Error(`not recovered: ${JSON.stringify(answer)}`);
+}
+
+/** `lic recover --other-gone`. Returns the answer or the refusal. */
+export async function confirmOtherGone(cluster: Cluster, server: ClusterServer) {
+  return (await cluster.link(server)).admin(server.adminToken, { verb: 'otherGone' });
 }
 
 /** `lic repair SERVER --join OTHER`, by ranks. Returns the answer or the refusal. */

@@ -58,6 +58,7 @@ export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
     'recover',
     'recoveryPreview',
     'rollbackAccept',
+    'otherGone',
   ],
   'the vendor manages the servers': ['drain', 'undrain', 'transfer', 'form', 'site'],
   'the server does not connect to directories, identity providers or alert receivers': [

@@ -213,7 +213,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'incident':
       return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':
-      return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper };
+      return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper, endsYielding: step.isProper };
     case 'waited':
       return { kind: 'waited', at, totalMs: 5_000 * step.pick };
     case 'opened':

@@ -5,7 +5,7 @@ import type {
   LedgerCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
-import { frozenWaitVersion, ledgerVersions } from '../../contract/ledger-versions.ts';
+import { frozenWaitVersion, lastingYieldVersion, ledgerVersions } from '../../contract/ledger-versions.ts';
 import { ModelAdministrators } from './model-administrators.ts';
 import { ModelMoves } from './model-moves.ts';
 import { denial } from './model-reasons.ts';
@@ -185,7 +185,7 @@ export class ReferenceModel extends ModelMoves {
         this.isYielding = command.on;
         return { kind: 'ok' };
       case 'recover':
-        this.isYielding = false;
+        if (command.endsYielding === true || this.ledgerVersion < lastingYieldVersion) this.isYielding = false;
         this.beginWait(command.isHosted === true ? this.baseHoldMs() : 0);
         this.recoveredAtMs = this.timeMs;
         this.administrators.signOutAll();

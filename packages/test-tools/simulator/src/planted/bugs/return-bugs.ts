@@ -19,6 +19,20 @@ export const returnBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'yielding-ends-by-timer',
+    what: 'An instance stops yielding once its rival has been silent for one longest hold.',
+    breaks: ['I3'],
+    family: 'site-loss',
+    patches: [
+      {
+        file: `${server}/cluster/rivals/yield-ending.ts`,
+        find: 'const servers = ledger.summary().rivals;',
+        replace:
+          'if (rivals.isYielding) return !rivals.hasSeenGranting(runtime.monotonic() - ledger.longestHoldMs());\n    const servers = ledger.summary().rivals;',
+      },
+    ],
+  },
+  {
     name: 'second-old-server-started',
     what: 'The status advises starting the second old server before the first has rejoined.',
     breaks: ['advice'],

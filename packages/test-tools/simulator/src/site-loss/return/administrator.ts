@@ -11,7 +11,7 @@ export interface AdministratorParts extends Stage {
   readonly commands: Commands;
 }
 
-/** How long the administrator waits if the status gives no step, or no time. */
+/** How long the administrator waits if the status gives no step, or says to wait. */
 const pollRounds = 10;
 
 /** Reads the status of a random server, and does exactly what it says. */
@@ -114,7 +114,7 @@ export class Administrator {
 
   /** Returns why the step could not be taken, or undefined. */
   async #take(step: Advised): Promise<string | undefined> {
-    const { cluster, sites, commands, reached } = this.#parts;
+    const { sites, commands, reached } = this.#parts;
     const server = sites.server(step.server);
     switch (step.action) {
       case 'start':
@@ -123,7 +123,6 @@ export class Administrator {
         return this.#reconnect(server, step.other);
       case 'wait':
         reached('an advised wait');
-        await cluster.run(step.waitMs ?? 0);
         return undefined;
       default:
         return commands.run(step);

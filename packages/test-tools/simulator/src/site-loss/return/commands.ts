@@ -7,6 +7,7 @@ import { instanceOf, type Stage } from '../stage.ts';
 import type { Copies } from './copies.ts';
 import { type Advised, stepText } from './read-advice.ts';
 import type { Sites } from './sites.ts';
+import type { Yielding } from './yielding.ts';
 
 /** The list of a rejoin's dry run: what only the instance has that the server leaves. */
 export interface RejoinList {
@@ -18,6 +19,7 @@ export interface RejoinList {
 export interface CommandsParts extends Stage {
   readonly sites: Sites;
   readonly copies: Copies;
+  readonly yielding: Yielding;
 }
 
 type Rejoin = Extract<AdminRequest, { verb: 'rejoin' }>;
@@ -51,6 +53,11 @@ export class Commands {
     if (!server.isUp) return `${server.name} is stopped`;
     await copies.note();
     if (action === 'repair' || action === 'recover') return refusalOf(await this.ask(server, { verb: action }));
+    if (action === 'confirmGone') {
+      const refusal = await this.confirmOtherGone(server);
+      if (refusal === undefined) reached('an advised confirmation');
+      return refusal;
+    }
     if (action !== 'rejoin') return 'that is no step after the loss of a site';
     const list = await this.#preview(step);
     if (typeof list === 'string') return list;
@@ -59,6 +66,11 @@ export class Commands {
     reached('an advised rejoin');
     this.lists.push(list);
     return undefined;
+  }
+
+  /** Returns why the confirmation was refused, or undefined. */
+  confirmOtherGone(server: ClusterServer): Promise<string | undefined> {
+    return this.#parts.yielding.confirm(server, async () => refusalOf(await this.ask(server, { verb: 'otherGone' })));
   }
 
   /** Sends two rejoins in opposite directions at the same moment. At most one may be accepted. */

@@ -2,7 +2,7 @@ import type { Notice, StatusReport } from '@lic/protocol';
 import type { NextStep } from '@lic/protocol/internal';
 
 /** What the administrator needs of a step. */
-export type Advised = Pick<NextStep, 'action' | 'server' | 'other' | 'keeps' | 'waitMs'>;
+export type Advised = Pick<NextStep, 'action' | 'server' | 'other' | 'keeps'>;
 
 /** The first step of each course of action that a report offers. Without next steps, each notice advises on its own. */
 export function firstSteps({ nextSteps, noticeDetails }: StatusReport): readonly Advised[] {

@@ -1,6 +1,7 @@
 import type { Grant } from '@lic/client';
 import { minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
+import { Violation } from '../../checks/violation.ts';
 import type { ClusterServer } from '../../cluster/cluster-server.ts';
 import type { Instance } from '../instance.ts';
 import { returnFeatures } from '../licenses.ts';
@@ -15,6 +16,7 @@ import { KeptSeats } from './kept-seats.ts';
 import { Meter } from './meter.ts';
 import { Sites } from './sites.ts';
 import { Travelers } from './travelers.ts';
+import { Yielding } from './yielding.ts';
 
 export interface SiteReturnParts extends UsersParts {
   readonly scenario: Scenario;
@@ -36,6 +38,10 @@ const events = [
   'connections are reset',
 ] as const;
 
+const eventsAfterYielding = ['nothing', 'the link fails again', 'a confirmation'] as const;
+/** A failed link outlasts the longest hold by this many rounds. */
+const silenceRounds = 100;
+
 /** The pauses before an event, in rounds. The longest lets the servers learn of the last event. */
 const pauseRounds = [0, 2, 10, 10, 30];
 /** `Unstable` lasts five minutes after the last election. */
@@ -56,7 +62,7 @@ export class SiteReturn implements LossHooks {
   #siteHosts: readonly string[] = [];
   /** The id of the instance that the last recovery began. Undefined until the return begins. */
   #recovered: string | undefined;
-  readonly #yielded = new Set<string>();
+  readonly #yielding: Yielding;
 
   constructor(parts: SiteReturnParts) {
     const { cluster, scenario, users } = parts;
@@ -65,7 +71,8 @@ export class SiteReturn implements LossHooks {
     this.#random = cluster.world.random.fork('return');
     this.#sites = sites;
     this.#copies = new Copies(cluster);
-    this.#commands = new Commands({ ...parts, sites, copies: this.#copies });
+    this.#yielding = new Yielding(parts, sites);
+    this.#commands = new Commands({ ...parts, sites, copies: this.#copies, yielding: this.#yielding });
     this.#administrator = new Administrator({ ...parts, sites, commands: this.#commands });
     this.#kept = new KeptSeats(parts, sites);
     this.#meter = new Meter(parts, users);
@@ -106,7 +113,7 @@ export class SiteReturn implements LossHooks {
     const leaders = cluster.leaders();
     if (leaders.length < 2 || new Set(leaders.map(instanceOf)).size < 2) return;
     const granting = leaders.filter((leader) => !ledgerOf(leader).summary().isYielding);
-    for (const leader of leaders) if (!granting.includes(leader)) this.#yielded.add(instanceOf(leader));
+    this.#yielding.check(leaders);
     const isLinked = this.#recovered !== undefined && this.#sites.linksDown.length === 0;
     if (isLinked && granting.length > 1 && this.#sites.isSettled)
       fail('I3', 'two instances grant, although they reach each other');
@@ -133,11 +140,11 @@ export class SiteReturn implements LossHooks {
       await cluster.run(this.#random.pick(pauseRounds) * sites.roundMs);
       await this.#playEvent(this.#random.pick(events));
     }
+    await this.#playAfterYielding(waitMs);
     if (this.#random.chance(0.3)) await this.#playEvent('two administrators');
 
     trace.add('healed', 'only the administrator changes anything from now on');
     this.#reconnectSite();
-    // An instance that yields doubles its wait each time.
     await this.#administrator.finish(4 * waitMs + unstableMs);
     instance.reunited();
     this.#notePaths(recovered, instanceOf(survivor));
@@ -178,6 +185,33 @@ export class SiteReturn implements LossHooks {
     }
   }
 
+  /** What may follow if an instance yields. Its silent rival is either cut off or dead, and it can't tell which. */
+  async #playAfterYielding(waitMs: number): Promise<void> {
+    const { cluster, trace, reached } = this.#parts;
+    const sites = this.#sites;
+    const event = cluster.world.random.fork('after yielding').pick(eventsAfterYielding);
+    if (event === 'nothing') return;
+    await sites.settle();
+    const { leader } = this.#yielding;
+    if (leader === undefined) return;
+    trace.add('step', event);
+    const isInside = (server: ClusterServer): boolean => instanceOf(server) === instanceOf(leader);
+    if (event === 'the link fails again') {
+      for (const link of sites.links) if (isInside(link[0]) !== isInside(link[1])) sites.cut(link);
+      reached('a link fails again after yielding');
+      await cluster.run(waitMs + silenceRounds * sites.roundMs);
+      return;
+    }
+    if (sites.linksDown.length > 0) return;
+    if ((await this.#commands.confirmOtherGone(leader)) !== undefined) reached('a refused confirmation');
+    // Only the old site ever loses power.
+    if (instanceOf(leader) !== this.#recovered) return;
+    this.#cutPower();
+    const refusal = await this.#commands.confirmOtherGone(leader);
+    if (refusal !== undefined) throw new Violation('advice', `the other instance is gone, but ${refusal}`);
+    reached('a confirmation after the loss of the rival');
+  }
+
   /** Hits the servers that have not joined the recovered instance, as long as that still exists. */
   #cutPower(): void {
     const { running } = this.#sites;
@@ -204,7 +238,7 @@ export class SiteReturn implements LossHooks {
   #notePaths(recovered: string, surviving: string): void {
     const { reached } = this.#parts;
     if (surviving !== recovered) reached('the old data is kept');
-    for (const id of this.#yielded)
+    for (const id of this.#yielding.instances)
       reached(id === recovered ? 'the recovered instance yields' : 'an old instance yields');
   }
 }
