@@ -31,9 +31,36 @@ describe('while no instance has a leader', () => {
       ['wait birch (noLeader)'],
     ],
     [
-      'the best rank decides among equally old instances',
+      'each of several equally old instances can be kept',
       seenBy('cedar', [leaderless(['cedar']), leaderless(['birch']), leaderless(['ash'])]),
-      ['wait ash (noLeader)'],
+      ['ash: wait ash (noLeader)', 'birch: wait birch (noLeader)', 'cedar: recover cedar (noLeader)'],
+    ],
+  ])('%s', expectSteps);
+});
+
+describe('a server without a leader, whose recovery is not known', () => {
+  const unknown = instance(['cedar'], { serving: [] });
+
+  it.each<Case>([
+    [
+      'can be kept beside the instance that it has left',
+      seenBy('ash', [old('ash', 'birch'), unknown]),
+      ['ash+birch: rejoin cedar ash (otherInstance)', 'cedar: wait cedar (noLeader)'],
+    ],
+    [
+      'can be kept if its log is damaged',
+      seenBy('cedar', [old('ash', 'birch'), unknown], { cedar: damaged }),
+      ['ash+birch: rejoin cedar ash (otherInstance)', 'cedar: recover cedar (onlyServer)'],
+    ],
+    [
+      'can be kept although that instance has an earlier recovery',
+      seenBy('ash', [{ ...old('ash'), recoveredAtMs }, unknown]),
+      ['ash: start birch (unreachable)', 'cedar: wait cedar (noLeader)'],
+    ],
+    [
+      'only rejoins an instance that has begun without it',
+      seenBy('ash', [instance(['ash', 'birch'], { recoveredAtMs }), unknown]),
+      ['rejoin cedar ash (otherInstance)'],
     ],
   ])('%s', expectSteps);
 });

@@ -14,8 +14,7 @@ export function separateInstanceSteps(situation: TriadSituation): readonly Step[
   const [newest = situation.own] = instances;
   // Every choice without the newest instance would discard its data.
   if (newest.running.length === 0) return newerInstanceSteps(situation, newest);
-  if (!instances.some(hasLeader)) return leaderlessSteps(situation, newest);
-  const choices = instances.filter((one) => hasLeader(one) || isNewestAndWhole(situation, one));
+  const choices = instances.filter((one) => hasLeader(one) || mayHaveNewestData(situation, one));
   return choices.flatMap((kept) => {
     const steps = hasLeader(kept)
       ? [...reachSteps(situation, kept), ...joiningSteps(situation, kept)]
@@ -28,13 +27,16 @@ function hasLeader({ serving }: InstanceSituation): boolean {
   return serving.length > 0;
 }
 
-/** Such an instance remains a choice without a leader. Once a member has left it, the administrator has chosen another. */
-function isNewestAndWhole(situation: TriadSituation, instance: InstanceSituation): boolean {
-  const { own, others } = situation;
-  const isNewest = [own, ...others].every(
-    (one) => one === instance || recoveryOrderOf(one) < recoveryOrderOf(instance),
-  );
-  return isNewest && instance.members.every((name) => belongsTo(situation, instance, name));
+/** Such an instance remains a choice without a leader. */
+function mayHaveNewestData(situation: TriadSituation, instance: InstanceSituation): boolean {
+  if (instance.running.length === 0) return false;
+  const rivals = [situation.own, ...situation.others].filter((one) => one !== instance);
+  // Only a leader tells of a recovery. But a server that the others still count as theirs has begun anew without them.
+  if (rivals.every(({ members }) => instance.seen.some((name) => members.includes(name)))) return true;
+  if (!rivals.some(hasLeader)) return rivals.every((one) => byAge(instance, one) <= 0);
+  // Once a member has left it, the administrator has chosen another.
+  const isWhole = instance.members.every((name) => belongsTo(situation, instance, name));
+  return isWhole && rivals.every((one) => recoveryOrderOf(one) < recoveryOrderOf(instance));
 }
 
 function recoveryOrderOf({ recoveredAtMs }: InstanceSituation): number {
@@ -88,12 +90,14 @@ function isCut({ servers }: TriadSituation, one: string, other: string): boolean
   return reports(one, other) || reports(other, one);
 }
 
-/** Instances with equally old recoveries are ordered by the number of their running servers, and then by rank. */
+/** The newer instance comes first. Of two with equally old recoveries, that with more running servers does. */
+function byAge(a: InstanceSituation, b: InstanceSituation): number {
+  return recoveryOrderOf(b) - recoveryOrderOf(a) || b.running.length - a.running.length;
+}
+
 function newestFirst({ servers, own, others }: TriadSituation): readonly InstanceSituation[] {
   const rankOf = ({ running }: InstanceSituation): number => servers.findIndex(({ name }) => running.includes(name));
-  return [own, ...others].sort(
-    (a, b) => recoveryOrderOf(b) - recoveryOrderOf(a) || b.running.length - a.running.length || rankOf(a) - rankOf(b),
-  );
+  return [own, ...others].sort((a, b) => byAge(a, b) || rankOf(a) - rankOf(b));
 }
 
 /** The time of an instance's recovery, unless another instance has the same one from before they parted. */
@@ -112,12 +116,12 @@ function newerInstanceSteps(situation: TriadSituation, newest: InstanceSituation
   );
 }
 
-/** The newest instance has to get a leader before it can be joined. */
-function leaderlessSteps(situation: TriadSituation, newest: InstanceSituation): readonly Step[] {
-  const isOwn = newest === situation.own;
-  const steps = [...reachSteps(situation, newest), ...(isOwn ? lostDataSteps(situation) : [])];
-  const [server = situation.self] = newest.running;
+/** An instance has to get a leader before it can be joined. */
+function leaderlessSteps(situation: TriadSituation, kept: InstanceSituation): readonly Step[] {
+  const isOwn = kept === situation.own;
+  const steps = [...reachSteps(situation, kept), ...(isOwn ? lostDataSteps(situation) : [])];
+  const [server = situation.self] = kept.running;
   if (steps.length > 0) return steps;
-  const isAlone = isOwn && newest.running.length === 1;
+  const isAlone = isOwn && kept.running.length === 1;
   return [isAlone ? { action: 'recover', server, why: 'noLeader' } : { action: 'wait', server, why: 'noLeader' }];
 }

@@ -64,7 +64,7 @@ export async function findRejoinTarget(parts: RejoinTargetParts, server: PeerEnd
     throw rejoinRefusal(own, 'OTHER_LEAVING', why);
   }
   if (peers.isHeard(server.id) || sightings.since(server.id, sinceMs) !== undefined) {
-    const why = `${server.name} can't find a leader, so ${own} may have the best copy of the data. See \`lic status\` on ${server.name}.`;
+    const why = `${server.name} can't find a leader, so it can't be joined yet. To keep its data, follow the next steps of \`lic status\` on ${server.name}.`;
     throw rejoinRefusal(own, 'NO_LEADER', why);
   }
   const detail = failure === undefined ? '' : ` (${failure.address}: ${failure.detail})`;
