@@ -18,6 +18,8 @@ const givenUp = () =>
     borrows: excerpt(),
     returned: excerpt().optional().describe('borrows that only this side knows to be returned'),
     consumed: excerpt(),
+    consumptions: excerpt().optional().describe('the requests that `consumed` adds up'),
+    refunds: excerpt().optional().describe('units that only this side knows to be refunded'),
     licenses: excerpt(),
     policy: excerpt(),
     administrators: excerpt(),

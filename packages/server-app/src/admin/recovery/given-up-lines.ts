@@ -17,6 +17,12 @@ const sections = [
     'The other instance may still count these seats as borrowed. After the repair, run the command of each borrow that `lic status` still lists for the same user.',
   ],
   ['consumed', 'Consumed units', 'These units will no longer count as consumed.'],
+  ['consumptions', 'Requests for those units', 'The saved usage files have all of them.'],
+  [
+    'refunds',
+    'Refunded units',
+    'The other instance still counts these units as consumed. Keep the saved usage files for your vendor.',
+  ],
   [
     'licenses',
     'Changes to licenses',
@@ -62,7 +68,7 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
   const repeated =
     lists.length > 0 && givenUp.listedBefore === 'yes'
       ? [
-          'Another server of this instance has already rejoined. Its preview had the same entries, unless it had lost its data. Skip the entries that you have dealt with.',
+          'Another server of this instance has already rejoined. Its preview had the same entries, unless it had lost its data or lacked the newest ones. Skip the entries that you have dealt with.',
         ]
       : [];
   const heading =

@@ -1,5 +1,5 @@
 import { parseLicense } from '@lic/core';
-import { timingProfiles } from '@lic/core/internal';
+import { createLedger, timingProfiles } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
@@ -20,9 +20,12 @@ export function partsOfAsh(runtime = createVirtualWorld({ seed: 1 }).runtime('as
     peers: { instance: 'old', isUp: () => false, isHeard: () => false, failureOf: () => undefined },
     calls: { handle() {}, call: () => Promise.reject(new LicError('PEER_UNREACHABLE', 'There is no link.')) },
     sightings: new RivalSightings(runtime),
-    ledger: { grants: () => [].values() },
+    ledger: createLedger({ verifyLicense: () => {} }),
     status: { view: () => viewIn('in-control'), consensus: undefined },
-    comparisons: { compareWith: async () => undefined },
+    comparisons: {
+      findFork: async () => undefined,
+      unitsAt: async () => ({ units: [], marks: [], lacksIds: false, isComplete: true }),
+    },
     usage: undefined,
   } satisfies RejoinTargetParts & RejoinPreviewParts;
 }

@@ -3,8 +3,10 @@ import { absentIncarnation } from '@lic/interfaces/internal';
 import type { ServerState } from '@lic/protocol';
 import { expect, it, vi } from 'vitest';
 import { firstConsumptions } from '../../cluster/peers/first-consumptions.ts';
-import type { Fork } from '../../cluster/peers/record-comparisons.ts';
+import type { ForkSearch } from '../../cluster/peers/fork-search.ts';
+import type { CountedUnits } from '../../cluster/peers/record-comparisons.ts';
 import { consensusIn, viewIn } from '../../cluster/replica/server-status.test.fixture.ts';
+import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { givenUpLines } from './given-up-lines.ts';
 import { cedar, partsOfAsh } from './recovery-parts.test.fixture.ts';
 import { findGivenUp, type RejoinPreviewParts } from './rejoin-preview.ts';
@@ -28,19 +30,28 @@ const held: GrantView = {
 };
 
 interface Server {
-  readonly usage?: RejoinPreviewParts['usage'];
+  readonly usage?: Pick<UsageRecorder, 'read'>;
+  /** The number of the last record in the usage files. */
+  readonly records?: number;
+  readonly theirs?: Partial<CountedUnits>;
   readonly state?: ServerState;
   readonly grants?: readonly GrantView[];
 }
 
 /** The preview of a server whose comparison has this outcome. */
-function givenUpAfter(fork: Fork | undefined, { usage, state = 'in-control', grants = [] }: Server = {}) {
+function givenUpAfter(fork: ForkSearch | undefined, server: Server = {}) {
+  const { usage, records = 0, theirs, state = 'in-control', grants = [] } = server;
+  const ash = partsOfAsh();
+  const open = async () => ({ first: 1, records, lines: [] });
   const parts: RejoinPreviewParts = {
-    ...partsOfAsh(),
-    ledger: { grants: () => grants.values() },
+    ...ash,
+    ledger: { ...ash.ledger, grants: () => grants.values() },
     status: { view: () => viewIn(state), consensus: undefined },
-    comparisons: { compareWith: async () => fork },
-    usage,
+    comparisons: {
+      findFork: async () => fork,
+      unitsAt: async () => ({ ...(await ash.comparisons.unitsAt()), ...theirs }),
+    },
+    usage: { open, read: open, ...usage },
   };
   return findGivenUp(parts, { server: cedar, instance: 'new', ledgerVersion: 15 });
 }
@@ -61,7 +72,7 @@ it('takes the held seats from the usage files if the server has no quorum', asyn
     { kind: 'ended', grant: 'g1', since: head.at, reason: 'checkedIn', ...seats },
   ].map((record, at) => JSON.stringify({ n: at + 1, ...head, ...record }));
   const usage = { read: async () => ({ first: 1, records: lines.length, lines }) };
-  const givenUp = await givenUpAfter({ low: 0, high: 1, isShared: true }, { usage, state: 'isolated' });
+  const givenUp = await givenUpAfter({ low: 0, high: 1, isShared: true }, { usage, records: 3, state: 'isolated' });
   expect(givenUp.seats).toEqual({ count: 1, first: ['bob on desk: 1 of cad 1.0'] });
 });
 
@@ -94,25 +105,35 @@ it('reads up to the last record', async () => {
     name: 'ann',
   });
   const usage = { read: async (from: number) => ({ first: 1, records: 11, lines: from === 11 ? [line] : [] }) };
-  expect(await givenUpAfter(sharedFork, { usage })).toMatchObject({ administrators: { count: 1 }, unknown: [] });
+  expect(await givenUpAfter(sharedFork, { usage, records: 11 })).toMatchObject({
+    administrators: { count: 1 },
+    unknown: [],
+  });
 });
 
 it('stops at a gap in the usage files, and names the rest', async () => {
   const read = vi.fn().mockResolvedValueOnce({ first: 15, records: 20, lines: [] });
-  const { unknown } = await givenUpAfter(sharedFork, { usage: { read } });
+  const { unknown } = await givenUpAfter(sharedFork, { usage: { read }, records: 20 });
   expect(unknown).toEqual([expect.stringContaining('Usage records 11 to 20 were not examined')]);
 });
 
 it('reads a bounded number of records, and names the rest', async () => {
   const lines = Array.from({ length: 50_000 }, () => '');
   const usage = { read: async () => ({ first: 1, records: 9_000_000, lines }) };
-  const { unknown } = await givenUpAfter(sharedFork, { usage });
+  const { unknown } = await givenUpAfter(sharedFork, { usage, records: 9_000_000 });
   expect(unknown).toEqual([expect.stringContaining('Usage records 250011 to 9000000 were not examined')]);
+});
+
+it('says that a part of the log can not be read', async () => {
+  const consensus = { ...consensusIn('learner'), unappliedCommands: () => null };
+  const parts = { ...partsOfAsh(), status: { view: () => viewIn('learner'), consensus } };
+  const { unknown } = await findGivenUp(parts, { server: cedar, instance: 'new', ledgerVersion: 15 });
+  expect(unknown).toContainEqual(expect.stringContaining("A part of the log of ash can't be read"));
 });
 
 it('names the records that can not be read', async () => {
   const usage = { read: () => Promise.reject(new Error('The disk has failed.')) };
-  const { unknown } = await givenUpAfter(sharedFork, { usage });
+  const { unknown } = await givenUpAfter(sharedFork, { usage, records: 11 });
   expect(unknown).toEqual(["The usage records from 11 on can't be read: The disk has failed."]);
 });
 
@@ -145,8 +166,17 @@ it('leaves out a consumption that the other instance has counted too', async () 
   const units = { feature: 'render', version: '1.0', left: 90 };
   const lineOf = (n: number, count: number) => JSON.stringify({ n, ...head, user: 'ann', ...units, count });
   const usage = { read: async () => ({ first: 1, records: 12, lines: [lineOf(11, 2), lineOf(12, 7)] }) };
-  const consumptions = firstConsumptions([lineOf(11, 2)]);
-  expect((await givenUpAfter({ ...sharedFork, consumptions }, { usage })).consumed?.first).toEqual(['render 1.0: 7']);
+  const theirs = { marks: firstConsumptions([lineOf(11, 2)]), lacksIds: true };
+  expect(await givenUpAfter(sharedFork, { usage, records: 12, theirs })).toMatchObject({
+    consumed: { first: ['render 1.0: 7'] },
+    unknown: [expect.stringContaining('are an estimate')],
+  });
+  expect(await givenUpAfter(sharedFork, { usage, records: 12 })).toMatchObject({
+    consumed: { first: ['render 1.0: 9'] },
+    unknown: [],
+  });
+  const { unknown } = await givenUpAfter(sharedFork, { usage, records: 12, theirs: { isComplete: false } });
+  expect(unknown).toEqual([expect.stringContaining('did not report all its consumptions')]);
 });
 
 it.each<[string, string[], Record<string, string>, string | undefined]>([

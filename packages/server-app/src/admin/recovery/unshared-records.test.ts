@@ -33,6 +33,7 @@ it('counts all entries, and shows only the first', () => {
     { kind: 'borrowEnded', grant: `earlier${at}`, reason: 'returned', ...seats },
     { kind: 'borrowEnded', grant: `expired${at}`, reason: 'expired', ...seats },
     { kind: 'consumed', ...seats, feature: `f${at}` },
+    { kind: 'unconsumed', ...seats, request: `r${at}` },
     { kind: 'license', files: ['one'] },
     { kind: 'policy' },
     { kind: 'administrator', name: `a${at}` },

@@ -1,4 +1,5 @@
 import type { UsageLine } from '@lic/core';
+import { type LostUnits, lostUnits, type UnitRecord } from './lost-units.ts';
 
 /** The most entries that a list shows. */
 export const shownMax = 20;
@@ -13,6 +14,7 @@ type ChangeList = 'licenses' | 'policy' | 'administrators' | 'users';
 
 /** Sums up the usage records that only one of two instances has. */
 export class UnsharedRecords {
+  readonly unitRecords: UnitRecord[] = [];
   readonly #licenseIdOf: (file: string) => string;
   /** The grants that have not ended, by id. */
   readonly #seats = new Map<string, string>();
@@ -20,8 +22,6 @@ export class UnsharedRecords {
   readonly #borrows = new Map<string, string>();
   /** Borrows from before these records that were returned in them. */
   readonly #returned: string[] = [];
-  /** By feature and version. */
-  readonly #units = new Map<string, number>();
   readonly #changes: Record<ChangeList, Excerpt> = {
     licenses: { count: 0, first: [] },
     policy: { count: 0, first: [] },
@@ -51,12 +51,9 @@ export class UnsharedRecords {
           this.#returned.push(`${seatsText(record)}: \`lic return ${record.grant}\``);
         return;
       case 'consumed':
-      case 'unconsumed': {
-        const pool = `${record.feature} ${record.version}`;
-        const units = record.kind === 'consumed' ? record.count : -record.count;
-        this.#units.set(pool, (this.#units.get(pool) ?? 0) + units);
+      case 'unconsumed':
+        this.unitRecords.push(record);
         return;
-      }
       case 'license': {
         const more = record.files.length > shownMax ? ` and ${record.files.length - shownMax} more` : '';
         const ids = record.files.slice(0, shownMax).map(this.#licenseIdOf);
@@ -90,10 +87,19 @@ export class UnsharedRecords {
     return excerptOf([...this.#seats.values()]);
   }
 
-  lists(): Record<ChangeList | 'borrows' | 'returned' | 'consumed', Excerpt> {
-    const consumed = [...this.#units].flatMap(([pool, units]) => (units > 0 ? `${pool}: ${units}` : []));
-    const borrows = excerptOf([...this.#borrows.values()]);
-    return { borrows, returned: excerptOf(this.#returned), consumed: excerptOf(consumed), ...this.#changes };
+  /** @param units Without it, the other side has counted none of these units. */
+  lists(
+    units: LostUnits = lostUnits(this.unitRecords),
+  ): Record<ChangeList | 'borrows' | 'returned' | 'consumed' | 'consumptions' | 'refunds', Excerpt> {
+    const consumed = [...units.totals].flatMap(([pool, count]) => (count > 0 ? `${pool}: ${count}` : []));
+    return {
+      borrows: excerptOf([...this.#borrows.values()]),
+      returned: excerptOf(this.#returned),
+      consumed: excerptOf(consumed),
+      consumptions: unitsExcerpt(units.consumptions),
+      refunds: unitsExcerpt(units.refunds),
+      ...this.#changes,
+    };
   }
 
   #change(list: ChangeList, { n, at }: UsageLine, text: string): void {
@@ -111,4 +117,10 @@ export function seatsText(
 
 function excerptOf(texts: readonly string[]): Excerpt {
   return { count: texts.length, first: texts.slice(0, shownMax) };
+}
+
+function unitsExcerpt(records: readonly UnitRecord[]): Excerpt {
+  const textOf = (record: UnitRecord): string =>
+    `${seatsText({ user: '', host: '', ...record })} (record ${record.n}, ${record.at})`;
+  return { count: records.length, first: records.slice(0, shownMax).map(textOf) };
 }

@@ -1,6 +1,6 @@
 // A request that was in flight when two instances parted may be in both logs: a recovery commits the survivor's last
-// entries, and the client has repeated the request at the other side. The usage record has no request ids, so such a
-// consumption is recognized by its user, host, feature, count and time.
+// entries, and the client has repeated the request at the other side. Before ledger version 16 the usage record has
+// no request ids, so such a consumption can only be guessed from its user, host, feature, count and time.
 
 import { sha256Hex, type UsageLine } from '@lic/core';
 import { parseUsageLine } from '@lic/core/internal';

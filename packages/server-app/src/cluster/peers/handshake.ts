@@ -194,7 +194,10 @@ async function exchange(
       verify: (bytes, signature) =>
         scheme.verify(theirs.from, transcript(`${theirRole} offer`, ...agreed, bytes), signature),
     };
-    const offer = await meetRival(rival, rivals, proveBoth);
+    const offer = await meetRival(rival, rivals, async () => {
+      await proveBoth();
+      if (isInitiator) inbox.frameBytesMax = peerLimits.meetingBytesMax;
+    });
     throw isOfTooOldRelease(offer) ? tooOld(theirs, self) : otherInstance(theirs, ours.instance);
   }
   // A rival is met whatever its release, since both instances would grant otherwise.
@@ -283,6 +286,7 @@ function garbage(message: string, peer: PeerId | null): LicError {
 
 /** Reads a connection frame by frame, within bounds. Frames after the handshake are passed on to the link. */
 class Inbox {
+  frameBytesMax: number = peerLimits.controlBytesMax;
   readonly #connection: Connection;
   #frames: Uint8Array[] = [];
   #waiting: { resolve(frame: Uint8Array): void; reject(error: LicError): void } | undefined;
@@ -325,7 +329,7 @@ class Inbox {
 
   #take(frame: Frame): void {
     if (this.#failure !== undefined) return;
-    const refusal = refusalOf(frame, this.#frames.length);
+    const refusal = refusalOf(frame, this.#frames.length, this.frameBytesMax);
     if (refusal !== undefined) this.fail(refusal);
     else if (this.#waiting === undefined) this.#frames.push(frame as Uint8Array);
     else {
@@ -335,11 +339,9 @@ class Inbox {
   }
 }
 
-function refusalOf(frame: Frame, waitingFrames: number): LicError | undefined {
+function refusalOf(frame: Frame, waitingFrames: number, bytesMax: number): LicError | undefined {
   if (typeof frame === 'string') return garbage('Received a text frame during a peer handshake.', null);
   if (waitingFrames >= peerLimits.handshakeFramesMax)
     return garbage('Received too many frames during the handshake.', null);
-  return frame.length > peerLimits.controlBytesMax
-    ? frameTooLarge(frame.length, peerLimits.controlBytesMax)
-    : undefined;
+  return frame.length > bytesMax ? frameTooLarge(frame.length, bytesMax) : undefined;
 }

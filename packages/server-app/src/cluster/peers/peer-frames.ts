@@ -6,6 +6,8 @@ import * as z from 'zod';
 export const peerLimits = {
   /** A frame of the handshake, or a control frame, in bytes. */
   controlBytesMax: 1024,
+  /** A frame from a server of another instance that was dialled and has proved its key, in bytes. */
+  meetingBytesMax: 256 * 1024,
   /** Frames that may wait while the signature of a handshake is checked. */
   handshakeFramesMax: 4,
   /** The longest time from an accepted connection to its link, ms. It ends connections that send one byte at a time. */

@@ -2,6 +2,12 @@ import { errorCode, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import { type ConsumptionMark, consumptionLimits, consumptionMarkSchema } from './first-consumptions.ts';
 import { decodeControl, encodeBytes, encodeControl, frameType } from './peer-frames.ts';
+import {
+  type RequestsAnswer,
+  type RequestsQuestion,
+  requestsAnswerSchema,
+  requestsQuestionSchema,
+} from './recorded-requests.ts';
 import { isOfTooOldRelease, type Offer, offerSchema } from './rival-priority.ts';
 
 /** The most records in one question. */
@@ -12,6 +18,7 @@ export type ConsumptionsQuestion = z.infer<typeof consumptionsQuestionSchema>;
 const questionSchema = z.object({
   numbers: z.array(z.int().min(1)).max(questionRecordsMax),
   consumptions: consumptionsQuestionSchema.optional(),
+  requests: requestsQuestionSchema.optional(),
 });
 
 /**
@@ -25,6 +32,8 @@ export type RecordMark = z.infer<typeof recordMarkSchema>;
 export interface RecordQuestions {
   marksOf(numbers: readonly number[]): Promise<readonly RecordMark[]>;
   consumptionsOf(question: ConsumptionsQuestion): Promise<readonly ConsumptionMark[]>;
+  /** Undefined from a release that knows no request ids. */
+  requestsOf(question: RequestsQuestion): Promise<RequestsAnswer | undefined>;
 }
 
 /** The optional end of a meeting, in which the side that dialled compares usage records. Methods may reject. */
@@ -120,9 +129,10 @@ async function exchangeOffers(
 /** Answers until the other side ends the meeting, which it usually does without a question. */
 async function answerQuestions(connection: RivalConnection, records: RecordExchange): Promise<void> {
   for (;;) {
-    const { numbers, consumptions } = await receive(connection, questionSchema);
+    const { numbers, consumptions, requests } = await receive(connection, questionSchema);
     const consumed = consumptions && (await records.consumptionsOf(consumptions));
-    await send(connection, { marks: await records.marksOf(numbers), consumed });
+    const requested = requests && (await records.requestsOf(requests));
+    await send(connection, { marks: await records.marksOf(numbers), consumed, requested });
   }
 }
 
@@ -137,6 +147,10 @@ function questionsTo(connection: RivalConnection): RecordQuestions {
       await send(connection, { numbers: [], consumptions });
       const consumed = z.array(consumptionMarkSchema).max(consumptionLimits.inAnswerMax);
       return (await receive(connection, z.object({ consumed }))).consumed;
+    },
+    async requestsOf(requests) {
+      await send(connection, { numbers: [], requests });
+      return (await receive(connection, z.object({ requested: requestsAnswerSchema.optional() }))).requested;
     },
   };
 }

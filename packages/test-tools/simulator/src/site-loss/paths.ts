@@ -45,7 +45,6 @@ const siteLossPaths = [
   'a listed return is repeated',
   'excused: a seat of one of two instances',
   'excused: a holder had moved to the instance that was given up',
-  'excused: a consumption repeated while two instances run',
   'excused: a borrow that the survivor lacks',
   'excused: a lease extension that the survivor lacks',
 ] as const;
