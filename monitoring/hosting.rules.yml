@@ -57,7 +57,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: The clock of {{ $labels.instance }} has jumped.
-          description: If the clock is wrong, correct it now, because license time adopts the new time after ten minutes.
+          description: If the clock is wrong, correct it now, because license time follows a step of up to 35 days after ten minutes. Otherwise, run `lic hosting time` to see how to correct license time.
 
       - alert: LicHostingCommitsLost
         expr: lic_hosting_problems{kind="lostCommits"} > 0

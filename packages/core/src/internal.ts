@@ -82,6 +82,7 @@ export {
   recoverVersion,
   signInsVersion,
   termsVersion,
+  timeStepsVersion,
 } from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
 export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';

@@ -384,6 +384,8 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           agreed: facts.instant(),
           here: facts.instant(),
           pendingLeapMs: z.number().nullable(),
+          needsAccept: z.boolean().optional().describe('the pending step is followed only after `timeAccept`'),
+          behindMs: z.number().nullable().optional().describe('how far the clocks are behind license time'),
           clocks: z.array(z.object({ server: z.string(), offsetMs: z.number(), alarm: z.boolean() })),
         }),
     }),
@@ -392,6 +394,22 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'operator',
       fields: {},
       result: () => z.object({ licenseTime: facts.instant(), leapMs: z.number().nullable() }),
+    }),
+    verb('timeReset', {
+      help: 'Sets license time back to the time that the servers agree on',
+      role: 'admin',
+      fields: {
+        dryRun: z.boolean().optional().describe('only describes the reset'),
+        yes: z.boolean().optional().describe('confirms the reset, which is an incident in the next statement'),
+      },
+      result: () =>
+        z.object({
+          changed: z.boolean().describe('false if license time is not ahead of the clocks'),
+          previous: facts.instant(),
+          licenseTime: facts.instant(),
+          borrows: z.int().describe('the number of ended borrows that count again'),
+          consequences: facts.texts(),
+        }),
     }),
   ]),
 );

@@ -299,9 +299,25 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'The server clocks jumped forward by more than an hour, but license time (the time used for expiry checks) was not advanced.',
+      'The server clocks jumped forward by more than an hour. License time (the time used for expiry checks) follows once they have agreed for ten minutes.',
     advice:
       'Check the server clocks with `lic time`. If the clocks are correct, run `lic time accept` to advance license time.',
+  },
+  TIME_STEP_REFUSED: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      'The server clocks are more than 35 days ahead of license time, which does not follow so large a step automatically. The servers keep serving, but borrows fail and renewals may not be valid yet. This is recorded as an incident.',
+    advice:
+      'Check the server clocks with `lic time`. If the clocks are correct, run `lic time accept`. Otherwise, correct the clocks.',
+  },
+  TIME_BEHIND: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'The server clocks are more than 60 s behind license time. Until they catch up, license time is stalled, and no linger or borrow ends. The notice is critical if the difference exceeds an hour.',
+    advice:
+      'Check the server clocks with `lic time`. If the clocks are wrong, correct them. If they are correct, run `lic time reset` to set license time back.',
   },
   FEATURE_ENDING: {
     severity: 'warning',

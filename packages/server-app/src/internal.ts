@@ -7,6 +7,8 @@ export { type Restored, restoreDataFolder, restoredLedgerVersion } from './admin
 export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
 export {
   acceptClock,
+  afterReset,
+  afterStamp,
   type ClockDecision,
   clockAtStart,
   clockRules,
@@ -20,6 +22,7 @@ export { prepareInSlices } from './cluster/replica/preparation-slices.ts';
 export { isAdministrative } from './edge/clients/hub-link.ts';
 export { isKeyValid } from './hosted/credentials.ts';
 export { causeOf as noticeCause } from './observe/status/acknowledgements.ts';
+export type { TimeGap } from './options/server-host.ts';
 export { endAt, nextReadable } from './usage/hash-chain.ts';
 export { oldUsageFiles } from './usage/old-files.ts';
 export { markOf } from './usage/usage-mark.ts';

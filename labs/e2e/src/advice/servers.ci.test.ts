@@ -88,7 +88,7 @@ it('an older copy of one data directory is resynced', async () => {
   await terminal.untilStatus(/^In sync/);
 });
 
-it.each([0, 7])('older copies of all data directories are accepted after %i days', async (days) => {
+it.each([0, 7, 40])('older copies of all data directories are accepted after %i days', async (days) => {
   const cluster = await Cluster.start({ features: [{ name: 'compare', version: '12.0', count: 3, leaseSeconds: 10 }] });
   await using terminal = await ClusterTerminal.ofAdministrator(cluster);
   const copies = cluster.servers.map((server) => ({ server, copy: server.disk.clone() }));
@@ -101,8 +101,23 @@ it.each([0, 7])('older copies of all data directories are accepted after %i days
   await cluster.startAll();
   await terminal.untilStatus(/\(ROLLED_BACK\)/);
   expect(await terminal.lic('status')).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Rolled back: /) });
-  if (days > 0) await follow(terminal, 'TIME_LEAP', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
+  if (days > 35)
+    await follow(terminal, 'TIME_STEP_REFUSED', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
   await follow(terminal, 'ROLLED_BACK', { 'lic recover --rolled-back': { asksFirst: true } });
+});
+
+it('clocks that were stepped are accepted, and license time is reset once they are corrected', async () => {
+  const cluster = await Cluster.start({ features });
+  await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+  await work(cluster);
+  for (const { runtime } of cluster.servers) runtime.stepWall(7 * 86_400_000);
+  await follow(terminal, 'TIME_LEAP', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
+  for (const { runtime } of cluster.servers) runtime.stepWall(-7 * 86_400_000);
+  await follow(terminal, 'TIME_BEHIND', {
+    'lic time': { shows: '7 days behind it' },
+    'lic time reset': { asksFirst: true },
+  });
+  await terminal.untilStatus(/^In sync/);
 });
 
 describe('older copies of two data directories', () => {
@@ -117,11 +132,11 @@ describe('older copies of two data directories', () => {
     return () => cluster.during(Promise.all(copies.map(({ server }) => server.start())));
   }
 
-  /** A week later the two run on their own, before `secondary-2` returns with the latest entries. */
+  /** Months later the two run on their own, before `secondary-2` returns with the latest entries. */
   async function makeTwoHistories(cluster: Cluster, meanwhile: typeof work = work): Promise<void> {
     const startBoth = await rollBackTwo(cluster);
     cluster.server(3).kill({ lose: 'nothing' });
-    for (const server of cluster.servers) server.clock = { wallOffsetMs: 7 * 86_400_000 };
+    for (const server of cluster.servers) server.clock = { wallOffsetMs: 70 * 86_400_000 };
     await startBoth();
     await meanwhile(cluster);
     await cluster.during(cluster.server(3).start());

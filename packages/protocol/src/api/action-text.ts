@@ -118,6 +118,7 @@ const wordings: Readonly<Record<string, Wording>> = {
   rollbackAccept: { forms: ['accepted', 'accept'], object: () => 'that all servers run on older copies of their data' },
   otherGone: { forms: ['confirmed', 'confirm'], object: () => 'that the other instance is gone' },
   timeAccept: { forms: ['accepted', 'accept'], object: () => "the servers' clocks as license time" },
+  timeReset: { forms: ['reset', 'reset'], object: () => "license time to the servers' clocks" },
   // A server carries these out itself, and the record does not say whether it has refused.
   repair: {
     forms: ['requested', 'request'],

@@ -1,21 +1,35 @@
-import { wordedRefusal } from '@lic/core/internal';
+import { timeStepsVersion, wordedRefusal } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import { areSeatsHeld } from '../cluster/clock/held-seats.ts';
+import { clockRules } from '../cluster/clock/license-time.ts';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import { shortenedWait } from '../cluster/license/shortened-wait.ts';
 import { allowedVersion } from '../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
-import type { ServerHost } from '../options/server-host.ts';
+import type { ServerHost, TimeGap } from '../options/server-host.ts';
 import type { UsageSigner } from '../usage/usage-signer.ts';
 
 export interface WakingParts
   extends Pick<
     MemberContext,
-    'options' | 'runtime' | 'logger' | 'self' | 'logRules' | 'ledger' | 'license' | 'signerGuard' | 'clock' | 'propose'
+    | 'options'
+    | 'runtime'
+    | 'logger'
+    | 'self'
+    | 'logRules'
+    | 'ledger'
+    | 'license'
+    | 'signerGuard'
+    | 'clock'
+    | 'timeKeeper'
+    | 'propose'
   > {
   readonly signer: Pick<UsageSigner, 'dueAtMs' | 'signNow'>;
 }
+
+type WakingHost = Pick<ServerHost, 'silentForMs' | 'recovery' | 'timeGaps'>;
 
 /** Something that a running server would have done at a license time that has passed. */
 interface Missed {
@@ -28,19 +42,19 @@ interface Missed {
  * done at its own license time, so that verdicts and the usage record don't depend on whether the server slept.
  */
 export class Waking {
-  readonly #host: Pick<ServerHost, 'silentForMs' | 'recovery'>;
+  readonly #host: WakingHost;
   readonly #parts: WakingParts;
   readonly #installs = new SerialQueue();
   #isInstallPostponed = false;
 
-  constructor(host: Pick<ServerHost, 'silentForMs' | 'recovery'>, parts: WakingParts) {
+  constructor(host: WakingHost, parts: WakingParts) {
     this.#host = host;
     this.#parts = parts;
   }
 
   /** Passes the missed deadlines, installs the license file, and lets the clock run. Throws as `installLicense`. */
   async catchUp(): Promise<void> {
-    const { options, runtime, ledger, license, clock, propose } = this.#parts;
+    const { options, runtime, ledger, license, clock, timeKeeper, propose } = this.#parts;
     // There is no peer to wait for, and the license file may need the newest version.
     const ledgerVersion = allowedVersion({ options, ledger });
     if (ledger.summary().ledgerVersion < ledgerVersion) await propose({ kind: 'raiseVersion', ledgerVersion });
@@ -52,6 +66,7 @@ export class Waking {
     }
     await this.#passUntil(runtime.now());
     clock.holdAt?.(Number.POSITIVE_INFINITY);
+    timeKeeper.caughtUp();
   }
 
   /** Puts the license file into force, unless it is. Throws why it is refused, and what `Propose` throws. */
@@ -107,7 +122,26 @@ export class Waking {
     if (reply.kind === 'rejected') throw new LicError('LICENSE_REFUSED', wordedRefusal(reply.message));
   }
 
+  /** Passes the sleep as ordinary time, and the host's own gaps as what they were. */
   async #passUntil(endMs: number): Promise<void> {
+    for (const gap of this.#host.timeGaps?.() ?? []) if (gap.fromMs < endMs) await this.#cross(gap);
+    await this.#passDeadlines(endMs);
+  }
+
+  async #cross({ fromMs, toMs, step }: TimeGap): Promise<void> {
+    const { ledger, clock, propose } = this.#parts;
+    const { ledgerVersion, licenseTimeMs } = ledger.summary();
+    if (ledgerVersion < timeStepsVersion || licenseTimeMs >= toMs) return;
+    // Without held seats, a short downtime changes no figure.
+    if (toMs - fromMs <= clockRules.stepMsMin && !areSeatsHeld(ledger)) return;
+    await this.#passDeadlines(fromMs);
+    // No other command says that the time until the gap has passed normally.
+    if (ledger.summary().licenseTimeMs < fromMs) await propose({ kind: 'tick' });
+    clock.holdAt?.(toMs);
+    await propose({ kind: 'clock', ranMs: 0, ...(step && { step }) });
+  }
+
+  async #passDeadlines(endMs: number): Promise<void> {
     const { self, ledger, clock, signer, propose } = this.#parts;
     // After the server's key was replaced, the ledger takes no signature until the new license is in force.
     let maySign = ledger.license()?.servers.some(({ key }) => key === self) === true;

@@ -146,6 +146,7 @@ export class ServerRun {
       // If this server is the leader, clients learn of the next leader as soon as it is chosen.
       const to = status.view().state === 'in-control' ? null : status.leaderHint();
       hub.broadcast({ t: 'moving', to, reason: why });
+      await member?.timeKeeper.leave();
       await member?.failback.leave();
     }
     status.ending = { why, isRestarting: !isLast };

@@ -13,6 +13,8 @@ export interface ServerHost {
   openingWaitMs(longestWaitMs: number): number;
   /** For how long no client of the log's sessions can have reached a server, ms; 0 if that is not known. */
   silentForMs(): number;
+  /** The newest gaps in the runtime's time, the oldest first. */
+  readonly timeGaps?: (() => readonly TimeGap[]) | undefined;
   /** Whether the process is too busy to receive all heartbeats in time (guarantee B3 Seats outlast overload). */
   isOverloaded(): boolean;
   /** How long it takes until the clients of all its servers have reconnected if the process is lost, ms. */
@@ -73,6 +75,14 @@ export interface ServerHost {
   onChange(): void;
   /** Called if the server can't begin to serve. */
   onFailed(error: unknown): void;
+}
+
+/** A span of license time in which a host did not run: its downtime, or a step of its clock. */
+export interface TimeGap {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Why the host has followed a step of its clock. Undefined for downtime, unless that is still provisional. */
+  readonly step?: 'start' | 'agreed' | 'accepted' | undefined;
 }
 
 /** What a host can do with a server that serves. */

@@ -16,7 +16,7 @@ export interface SigningSchedule {
 interface UsageSignerParts
   extends Pick<
     MemberContext,
-    'runtime' | 'logger' | 'options' | 'ledger' | 'propose' | 'status' | 'clock' | 'consensus'
+    'runtime' | 'logger' | 'options' | 'ledger' | 'propose' | 'status' | 'timeKeeper' | 'consensus'
   > {
   readonly signing: SigningSchedule;
   readonly gate: Pick<ProposalGate, 'closedDuring'>;
@@ -134,10 +134,10 @@ export class UsageSigner {
   }
 
   #signFor(waiters: readonly Waiter[]): Promise<void> {
-    const { gate, consensus, ledger, clock } = this.#parts;
+    const { gate, consensus, ledger, timeKeeper } = this.#parts;
     return gate.closedDuring(async () => {
       // All attempts have the same time, so that nothing expires between them.
-      const atMs = clock.stampMs();
+      const atMs = timeKeeper.stamp('sign');
       const propose = createPropose(consensus, ledger, () => atMs);
       for (let left = attemptsMax; left > 0 && ledger.usage().unsigned > 0; left--) await this.#signHead(propose);
       for (const { take, reject } of waiters)

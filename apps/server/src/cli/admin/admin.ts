@@ -2,7 +2,7 @@ import type { AdminResult } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { jsonError } from '../../output/json-error.ts';
-import { outputFailure, plain, print, printTable, style } from '../../output/print.ts';
+import { outputFailure, plain, print } from '../../output/print.ts';
 import { askAdmin } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import { usageError, usageErrorCodes } from '../../system/usage-error.ts';
@@ -94,31 +94,5 @@ export async function remove({ session, user, host, reason, ...options }: Remove
   if (host !== undefined) return admin({ verb: 'remove', holder: { host }, reason }, options);
   throw usageError(
     'Specify whose grants to remove: use --session ID, --user USER, --host HOST, or --user and --host together.',
-  );
-}
-
-/** `lic time [accept]`. */
-export function time(accept: 'accept' | undefined, options: AdminOptions): Promise<number> {
-  return accept === undefined ? admin({ verb: 'time' }, options, showClocks) : admin({ verb: 'timeAccept' }, options);
-}
-
-interface ClockFacts {
-  readonly server: string;
-  readonly offsetMs: number;
-  readonly alarm: boolean;
-}
-
-/** Clock offsets are relative to the leader. License time is the time of the last applied command. */
-function showClocks({ clocks, agreed }: Result): void {
-  if (!Array.isArray(clocks)) return;
-  print(`The servers agree that the time is ${String(agreed)}.`);
-  print('');
-  printTable(
-    ['SERVER', 'CLOCK', 'ALARM'],
-    (clocks as ClockFacts[]).map(({ server, offsetMs, alarm }) => [
-      plain(server),
-      `${offsetMs >= 0 ? '+' : ''}${offsetMs} ms`,
-      alarm ? style('red', 'yes') : 'no',
-    ]),
   );
 }

@@ -226,11 +226,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .action(runs(() => import('../admin/explain.ts'), 'explain'));
   admin('time', "show each server's system clock, and the time used for license expiry checks")
     .addArgument(
-      new Argument('[accept]', "move the time used for licensing forward to match the servers' clocks").choices([
-        'accept',
-      ]),
+      new Argument(
+        '[action]',
+        "`accept` moves license time forward to the servers' clocks; `reset` sets it back to them, after a wrong clock",
+      ).choices(['accept', 'reset'] as const),
     )
-    .action(runs(loadAdmin, 'time'));
+    .option('--yes', 'confirm the reset; without this option, `reset` only shows what it would do')
+    .action(runs(() => import('../admin/time.ts'), 'time'));
 
   admin(
     'repair [server]',

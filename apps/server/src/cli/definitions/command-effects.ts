@@ -163,7 +163,9 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   'directory sync': made('The groups were synced. To see them, run `lic directory show`.'),
   'directory read': 'reads',
   explain: 'reads',
-  time: ({ args }) => args[0] !== undefined && 'The time was accepted. To see it, run `lic time`.',
+  time: ({ args, options }) =>
+    (args[0] === 'accept' || options['yes'] === true) &&
+    `The time was ${args[0] === 'accept' ? 'accepted' : 'reset'}. To see it, run \`lic time\`.`,
   repair: serversChanged,
   form: serversChanged,
   recover: serversChanged,

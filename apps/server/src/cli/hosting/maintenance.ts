@@ -46,7 +46,8 @@ const closingConsequences = [
 const resetConsequences = [
   'Each affected server will restart, and its clients will resume their sessions.',
   'License time will be set back on each server where it is ahead of the system clock, so features that expired by mistake become valid again.',
-  'Checkouts and borrowed seats that expired while license time was incorrect will not be restored. Other borrowed seats keep their expiry dates.',
+  'Borrows that the wrong time ended early will count again. Checkouts that have ended stay ended, and used units are not given back.',
+  'The reset is recorded as an incident in the usage record of each affected customer.',
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */

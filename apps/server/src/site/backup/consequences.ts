@@ -1,4 +1,5 @@
 import type { VerifiedLicenses } from '@lic/core';
+import { dayMs } from '@lic/interfaces/internal';
 import { clockRules } from '@lic/server-app/internal';
 import type { Backup } from './read-backup.ts';
 
@@ -33,7 +34,7 @@ export function consequencesOf(
     hash === licenseHash
       ? 'The license from the backup becomes the active license. Add any newer licenses with `lic license add`.'
       : `License ${license.id} from the license file replaces the one in the backup.`,
-    nowMs - licenseTimeMs > clockRules.leapMs &&
-      'License time (the clock used to check license dates) resumes from the time of the backup. It advances to the current time after 10 minutes, or immediately if you run `lic time accept`.',
+    nowMs - licenseTimeMs > clockRules.stepMsMax &&
+      `When the server starts, license time (the clock used to check license dates) advances by ${Math.round((nowMs - licenseTimeMs) / dayMs)} days to this machine's clock, which shows ${new Date(nowMs).toISOString()}. If that is wrong, correct the clock first.`,
   ].filter((text) => text !== false);
 }

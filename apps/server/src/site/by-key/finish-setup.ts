@@ -42,6 +42,7 @@ const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTRO
 export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
   // A replacement has waited for the vote already, unless the vendor's service was down when the command was repeated.
   const report = await formedTriad(server, isReplacing(record) ? await nameOf(server) : undefined);
+  await waitFor(pollMs, () => acceptClocks(server).catch(waitIfTransient));
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfTransient));
   if (newSale.kind === 'notAdmitted') return false;
   // The server writes a loaded license into its file a moment later.
@@ -91,6 +92,15 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
     others.flatMap(({ addresses }) => addresses.slice(0, 1)),
   );
   return isReachable && newSale.kind !== 'refused';
+}
+
+/** A returning customer's servers may have been stopped for months, and the new license must be valid today. */
+async function acceptClocks(server: OwnServer): Promise<object> {
+  const { result } = await server.ask({ verb: 'time' });
+  if (result.needsAccept !== true) return result;
+  const accepted = await server.ask({ verb: 'timeAccept' });
+  print(plain(`License time was advanced from ${result.licenseTime} to ${accepted.result.licenseTime}.`));
+  return accepted;
 }
 
 async function nameOf({ config, identity }: OwnServer): Promise<string | undefined> {

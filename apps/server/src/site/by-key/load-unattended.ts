@@ -74,12 +74,12 @@ export async function tryToLoad(
 }
 
 /**
- * The time on which the servers agree, so that one wrong clock takes no seats early. After a long stop, license time
- * leaps to it within minutes, and the file must be in force before that.
+ * The time on which the servers agree, so that one wrong clock takes no seats early. If license time is about
+ * to leap to it, the file must be in force before that.
  */
 export async function agreedTimeMs(server: Pick<OwnServer, 'ask'>): Promise<number> {
-  const { agreed, pendingLeapMs } = (await server.ask({ verb: 'time' })).result;
-  return Date.parse(agreed) + Math.floor(pendingLeapMs ?? 0);
+  const { licenseTime, pendingLeapMs, needsAccept } = (await server.ask({ verb: 'time' })).result;
+  return Date.parse(licenseTime) + (needsAccept === true ? 0 : Math.floor(pendingLeapMs ?? 0));
 }
 
 /** Whether the servers have refused a license, and so have certainly not loaded it. */

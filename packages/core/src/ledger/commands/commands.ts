@@ -20,7 +20,7 @@ type CommandOf<K extends keyof CommandFields> = Stamped & { readonly kind: K } &
 interface Stamped {
   /**
    * The agreed clock (UTC, ms), which the leader stamps on every command. License time becomes `max(last applied, at)`
-   * (guarantee I7 License time never runs back).
+   * (guarantee I7 License time runs back only by a reset).
    */
   readonly at: number;
 }

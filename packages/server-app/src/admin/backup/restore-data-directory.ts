@@ -31,7 +31,7 @@ export interface Restored {
 }
 
 /** The backup becomes the snapshot at this log entry. Any snapshot that a server takes itself is at a later entry. */
-const firstEntry = { index: 1, term: 1 } as const;
+export const restoredEntry = { index: 1, term: 1 } as const;
 
 /**
  * Makes a data directory the beginning of a new triad instance, whose first start is a recovery
@@ -45,7 +45,7 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<Restor
   const added = install(ledger, license);
   const { entries, snapshot, damage } = await store.open();
   try {
-    const hasLog = entries.length > 0 || damage !== undefined || (snapshot?.index ?? 0) > firstEntry.index;
+    const hasLog = entries.length > 0 || damage !== undefined || (snapshot?.index ?? 0) > restoredEntry.index;
     if (hasLog)
       throw new LicError(
         'FOLDER_NOT_EMPTY',
@@ -53,7 +53,7 @@ export async function restoreDataFolder(options: RestoreOptions): Promise<Restor
       );
     await store.wipe();
     const member = { id: self, incarnation: generateId(runtime) };
-    const meta = { ...firstEntry, config: options.encodeConfiguration([{ ...member, voter: true }]) };
+    const meta = { ...restoredEntry, config: options.encodeConfiguration([{ ...member, voter: true }]) };
     await store.saveSnapshot(meta, ledger.snapshot());
     await store.resetTo(meta);
     const setAside = await writeUsage(options, added);
@@ -82,7 +82,7 @@ function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): r
   const { licenseHash, licenseTimeMs: at } = ledger.summary();
   if (licenseHash === license.hash) return [];
   const apply = (command: LedgerCommand): readonly AddedLine[] => {
-    const { reply, lines } = ledger.apply(firstEntry.index, encodeCommand(command));
+    const { reply, lines } = ledger.apply(restoredEntry.index, encodeCommand(command));
     if (reply.kind === 'rejected') throw refusalError(reply);
     return lines;
   };

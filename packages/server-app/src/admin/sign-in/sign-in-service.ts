@@ -7,6 +7,7 @@ import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Propose } from '../../cluster/replica/propose.ts';
 import type { SignInOptions } from '../../options/sign-in-options.ts';
+import { roleTimeMs } from '../access/roles-in-force.ts';
 import { requireSignIns } from '../verbs/administrator-verbs.ts';
 import type { AdminOutcome, OutcomeOf } from '../verbs/verbs.ts';
 import { personOf } from './person.ts';
@@ -125,7 +126,8 @@ export class SignInService {
   async #commit({ lifetimeMs, tokenUntilMs, ...signIn }: Registration): Promise<{ readonly untilMs: number }> {
     const propose = this.#parts.propose();
     if (propose === undefined) throw noLeader();
-    const untilMs = Math.round(this.#parts.clock.stampMs() + lifetimeMs);
+    // A sign-in must work while license time is behind, since an operator has to accept the clocks then.
+    const untilMs = Math.round(roleTimeMs(this.#parts) + lifetimeMs);
     const { reply } = await propose({ kind: 'signIn', ...signIn, untilMs, tokenUntilMs: Math.ceil(tokenUntilMs) });
     if (reply.kind === 'rejected') throw refusalError(reply);
     return { untilMs };

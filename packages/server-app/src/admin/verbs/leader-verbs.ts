@@ -10,6 +10,7 @@ import * as licenseVerbs from './license-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
 import * as policyVerbs from './policy-verbs.ts';
 import * as serverVerbs from './server-verbs.ts';
+import * as timeVerbs from './time-verbs.ts';
 import type { Verb } from './verbs.ts';
 
 /** The handler of each admin request at the leader. The functions have the names of the verbs. */
@@ -23,6 +24,7 @@ export const leaderVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name
   ...namedSeatVerbs,
   ...policyVerbs,
   ...serverVerbs,
+  ...timeVerbs,
   userKeys: (context, request, by) => context.userVerbs.userKeys(context, request, by),
   userAdd: (context, request, by) => context.userVerbs.userAdd(context, request, by),
   userRemove: (context, request, by) => context.userVerbs.userRemove(context, request, by),

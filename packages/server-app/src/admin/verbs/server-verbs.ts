@@ -28,36 +28,3 @@ export const transfer: Verb<'transfer'> = async ({ self, roster, failback: { tra
     result: { inControl: target.rank, name: target.name },
   };
 };
-
-export const time: Verb<'time'> = async ({ clock, runtime, roster, self }) => {
-  const licenseTime = new Date(clock.stampMs()).toISOString();
-  const pendingLeapMs = clock.pendingLeapMs();
-  const clocks = [
-    { server: roster.nameOf(self), offsetMs: 0, alarm: clock.alarm },
-    ...clock.reports().map(({ peer, offsetMs }) => ({
-      server: roster.nameOf(peer),
-      offsetMs: Math.round(offsetMs),
-      alarm: clock.alarmOf(peer),
-    })),
-  ];
-  return {
-    message:
-      pendingLeapMs === null
-        ? `License time is ${licenseTime}.`
-        : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. If the clocks are correct, run \`lic time accept\`.`,
-    result: { licenseTime, agreed: licenseTime, here: new Date(runtime.now()).toISOString(), pendingLeapMs, clocks },
-  };
-};
-
-export const timeAccept: Verb<'timeAccept'> = async ({ clock, ledger, commit }) => {
-  const leapMs = clock.pendingLeapMs();
-  clock.acceptLeap();
-  await commit({ kind: 'acceptTime' });
-  return {
-    message:
-      leapMs === null
-        ? 'License time already matches the system clocks, so it was not changed.'
-        : 'License time now matches the system clocks.',
-    result: { licenseTime: new Date(ledger.summary().licenseTimeMs).toISOString(), leapMs },
-  };
-};

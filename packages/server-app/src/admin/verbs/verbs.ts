@@ -46,6 +46,7 @@ export interface VerbContext
     | 'peers'
     | 'calls'
     | 'clock'
+    | 'timeKeeper'
     | 'status'
     | 'consensus'
     | 'propose'

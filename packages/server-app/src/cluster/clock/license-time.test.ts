@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   acceptClock,
+  afterStamp,
   agreedClock,
   type ClockDecision,
   type ClockState,
@@ -47,6 +48,7 @@ describe('the agreed clock', () => {
 class ClockFixture {
   state: ClockState = clockAtStart;
   monotonicMs = 0;
+  canUndo = false;
   /** By how much each clock, its own first, is ahead of noon plus elapsed time. */
   offsMs: readonly number[];
   licenseTimeMs: number;
@@ -82,6 +84,7 @@ class ClockFixture {
       clocksMs,
       members: this.members,
       licenseTimeMs: this.licenseTimeMs,
+      canUndo: this.canUndo,
     });
     this.state = decision.state;
     return decision;
@@ -236,11 +239,58 @@ describe('license time', () => {
     expect(fixture.after(hour).stampMs).toBe(noon + 30 * minute);
   });
 
-  it('does not leap after a restart that took a weekend, until all have agreed', () => {
+  it('waits after a restart that took a weekend, if the ledger version can not undo a step', () => {
     const fixture = new ClockFixture({ licenseTimeMs: noon - 60 * hour });
     fixture.decide();
     expect(fixture.after(9 * minute)).toMatchObject({ stampMs: fixture.trueMs - 60 * hour, pendingLeapMs: 60 * hour });
     expect(fixture.after(2 * minute)).toMatchObject({ stampMs: fixture.trueMs, pendingLeapMs: null });
+  });
+});
+
+describe('a step', () => {
+  const day = 24 * hour;
+  const started = (behindMs: number): ClockFixture =>
+    Object.assign(new ClockFixture({ licenseTimeMs: noon - behindMs }), { canUndo: true });
+
+  it('of up to 35 days is followed from the start', () => {
+    expect(started(35 * day).decide()).toMatchObject({ stampMs: noon, pendingLeapMs: null, isRefused: false });
+  });
+
+  it('of more than 35 days is followed only once it is accepted', () => {
+    const fixture = started(35 * day + 1);
+    fixture.decide();
+    expect(fixture.after(hour)).toMatchObject({ stampMs: fixture.trueMs - 35 * day - 1, isRefused: true });
+    fixture.accept();
+    expect(fixture.decide()).toMatchObject({ stampMs: fixture.trueMs, pendingLeapMs: null, isRefused: false });
+  });
+
+  it('of any size is followed at an accepted start', () => {
+    const fixture = started(400 * day);
+    fixture.state = { ...fixture.state, start: 'accepted' };
+    expect(fixture.decide()).toMatchObject({ stampMs: noon, isRefused: false });
+  });
+
+  it('at the start binds nobody until a command has used it', () => {
+    const fixture = started(0);
+    fixture.offsMs = [9 * hour, 9 * hour, 9 * hour];
+    expect(fixture.after(second).stampMs).toBe(fixture.trueMs + 9 * hour);
+    fixture.offsMs = [0, 0, 0];
+    expect(fixture.after(second)).toMatchObject({ stampMs: fixture.trueMs, behindMs: null });
+  });
+
+  it('still counts as one at the start if the clocks were in the past at first', () => {
+    const fixture = started(60 * hour);
+    fixture.offsMs = [-noon, -noon, -noon];
+    fixture.state = afterStamp(fixture.decide(), fixture.monotonicMs);
+    fixture.offsMs = [0, 0, 0];
+    expect(fixture.after(second).stampMs).toBe(fixture.trueMs);
+  });
+
+  it('waits for ten minutes once the start is over', () => {
+    const fixture = started(0);
+    fixture.state = afterStamp(fixture.decide(), fixture.monotonicMs);
+    fixture.offsMs = [9 * hour, 9 * hour, 9 * hour];
+    expect(fixture.after(9 * minute)).toMatchObject({ stampMs: fixture.trueMs, pendingLeapMs: 9 * hour });
   });
 });
 

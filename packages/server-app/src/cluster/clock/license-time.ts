@@ -1,14 +1,20 @@
+import { ledgerLimits } from '@lic/core/internal';
+
 /** The rules of license time (guarantee T1 Agreed time and T2 No leaps), in milliseconds. */
 export const clockRules = {
   /**
    * Clocks that are further apart than this don't agree. A clock that is further off the agreed clock raises the clock
    * alarm.
    */
-  toleranceMs: 60_000,
+  toleranceMs: ledgerLimits.clockToleranceMs,
   /** How far license time may step ahead of elapsed time at once. */
   leapMs: 3_600_000,
   /** How long all reachable servers must agree before a larger step is applied. */
   leapAgreedMs: 600_000,
+  /** A smaller jump is not recorded as a step. It is within the margin of a borrow, so there is nothing to undo. */
+  stepMsMin: 600_000,
+  /** The largest step that is followed without an operator. */
+  stepMsMax: ledgerLimits.followedStepMsMax,
 } as const;
 
 /** A time that advances with the monotonic clock: it was `ms` at `atMs`. */
@@ -31,6 +37,11 @@ export interface ClockState {
   readonly stamp: RunningTime | null;
   /** Nothing was applied yet. */
   readonly isNothingApplied: boolean;
+  /**
+   * Until a start is `over`, the server follows the agreed clock without waiting, and is not bound by its earlier
+   * stamps. At an `accepted` start, the step may have any size.
+   */
+  readonly start: 'limited' | 'accepted' | 'over';
 }
 
 /** The input of one decision. */
@@ -42,6 +53,8 @@ export interface ClockReadings {
   readonly members: number;
   /** The last applied license time; 0 before the first. */
   readonly licenseTimeMs: number;
+  /** Whether a step can be undone. Otherwise a server that starts waits like one that runs. */
+  readonly canUndo: boolean;
 }
 
 /** The outcome of one decision. */
@@ -55,6 +68,10 @@ export interface ClockDecision {
   readonly isAgreed: boolean;
   /** How far the agreed clock is ahead of elapsed time, where the step is too large to be applied yet; else null. */
   readonly pendingLeapMs: number | null;
+  /** Whether that step waits for an operator, however long the clocks agree. */
+  readonly isRefused: boolean;
+  /** How far the agreed clock is behind license time, if that is more than the tolerance; else null. */
+  readonly behindMs: number | null;
 }
 
 /** The state before the first reading. */
@@ -64,6 +81,7 @@ export const clockAtStart: ClockState = {
   steady: null,
   stamp: null,
   isNothingApplied: true,
+  start: 'limited',
 };
 
 /**
@@ -90,28 +108,38 @@ export function decideClock(before: ClockState, readings: ClockReadings): ClockD
 
   const steady = steadyTime(state.steady, readings, agreedNow);
   const isProven = steady !== null && monotonicMs - steady.atMs >= clockRules.leapAgreedMs;
-  // The first step of a new triad is not limited, nor is a later step after all servers have agreed for a long time.
-  const isFree = (isNothingApplied || isProven) && agreedMs !== null;
-  const elapsed = isFree ? { ms: agreedMs, atMs: monotonicMs } : keptElapsed(state.elapsed, licenseTimeMs, monotonicMs);
+  const kept = keptElapsed(state.elapsed, licenseTimeMs, monotonicMs);
+  const leadMs = (agreedMs ?? 0) - Math.max(at(kept, monotonicMs) ?? 0, licenseTimeMs);
+  const isRefused = !isNothingApplied && state.start !== 'accepted' && leadMs > clockRules.stepMsMax;
+  // The first step of a new triad is not limited. A later one is followed after all servers have agreed for a long time.
+  const isFree = (isNothingApplied || (isProven && !isRefused)) && agreedMs !== null;
+  const elapsed = isFree ? { ms: agreedMs, atMs: monotonicMs } : kept;
 
   const leapMs = agreedMs === null ? 0 : agreedMs - (at(elapsed, monotonicMs) ?? 0);
-  const isPending = leapMs > clockRules.leapMs;
+  const isStarting = state.start !== 'over' && readings.canUndo && agreedMs !== null && !isRefused;
+  const isPending = leapMs > clockRules.leapMs && !isStarting;
   const runningMs = Math.max(at(state.stamp, monotonicMs) ?? 0, licenseTimeMs);
   const wantedMs = agreedMs === null || isPending ? runningMs : agreedMs;
   // I7: no stamp is earlier than a previous stamp.
-  const stampMs = isNothingApplied ? Math.max(wantedMs, 0) : Math.max(wantedMs, licenseTimeMs, state.stamp?.ms ?? 0);
+  const previousMs = isNothingApplied || isStarting ? 0 : (state.stamp?.ms ?? 0);
+  const stampMs = Math.max(wantedMs, licenseTimeMs, previousMs);
+  const bindingMs = isStarting && !isNothingApplied ? Math.min(stampMs, runningMs) : stampMs;
+  const behindMs = stampMs - (agreedMs ?? stampMs);
   return {
     state: {
       agreed,
       elapsed,
       steady,
-      stamp: stampMs === 0 ? null : { ms: stampMs, atMs: monotonicMs },
+      stamp: bindingMs === 0 ? null : { ms: bindingMs, atMs: monotonicMs },
       isNothingApplied,
+      start: state.start,
     },
     stampMs: Math.floor(stampMs),
     agreedMs,
     isAgreed: agreedNow !== null,
     pendingLeapMs: isPending ? leapMs : null,
+    isRefused,
+    behindMs: behindMs > clockRules.toleranceMs ? behindMs : null,
   };
 }
 
@@ -119,6 +147,21 @@ export function decideClock(before: ClockState, readings: ClockReadings): ClockD
 export function acceptClock(state: ClockState, monotonicMs: number): ClockState {
   const ms = at(state.agreed, monotonicMs);
   return ms === null ? state : { ...state, elapsed: { ms, atMs: monotonicMs } };
+}
+
+/**
+ * The state once a decision's stamp was used. A start lasts until license time follows the clocks, so that a clock
+ * which the time service sets a moment after the boot is followed too.
+ */
+export function afterStamp({ state, stampMs, agreedMs }: ClockDecision, monotonicMs: number): ClockState {
+  if (state.start === 'over' || agreedMs === null || isOff(stampMs, agreedMs)) return state;
+  const now = { ms: stampMs, atMs: monotonicMs };
+  return { ...state, elapsed: now, stamp: now, start: 'over' };
+}
+
+/** The state after license time was set back. Nothing that was measured against the wrong time counts any longer. */
+export function afterReset(state: ClockState): ClockState {
+  return { ...state, elapsed: null, steady: null, stamp: null };
 }
 
 /** Whether a clock is so far off the agreed one that its server should not be the leader. */

@@ -77,7 +77,8 @@ async function makeTriad(
       logger,
       network: peers,
       members: () => members.endpoints.map(({ id }) => id),
-      licenseTimeMs: () => triad.licenseTimeMs,
+      applied: () => ({ licenseTimeMs: triad.licenseTimeMs, resets: 0, canUndo: false }),
+      isStandby: () => false,
       everyMs: options.everyMs ?? 1_000,
     });
     const changes = { count: 0 };

@@ -1,6 +1,16 @@
+import type { ClockStep } from '@lic/core/internal';
 import type { Logger, PeerId, PeerLink, PeerNetwork, Runtime, Timer } from '@lic/interfaces';
 import { decodeClock, encodeAnswer, encodeQuestion } from './clock-frames.ts';
-import { acceptClock, type ClockDecision, clockAtStart, decideClock, isOff, type RunningTime } from './license-time.ts';
+import {
+  acceptClock,
+  afterReset,
+  afterStamp,
+  type ClockDecision,
+  clockAtStart,
+  decideClock,
+  isOff,
+  type RunningTime,
+} from './license-time.ts';
 
 /** The clock of another server. */
 export interface ClockReport {
@@ -21,6 +31,16 @@ export interface TriadClock {
   stampMs(): number;
   /** Keeps stamps from advancing beyond this time. Only the clock of a hosted server can be held. */
   holdAt?(atMs: number): void;
+  /** What a reset has to say about this clock. */
+  readonly resetFields?: { readonly isHosted: true };
+  /** Called when the leader uses a stamp for a command. Returns why license time has jumped, in case it has. */
+  stamped(): ClockStep;
+  /** Stamps continue from this earlier time, as if a reset was applied already. Undefined: the proposal has ended. */
+  resetting(toMs: number | undefined): void;
+  /** The time that the servers agree on, whatever license time is; null if they have never agreed. */
+  agreedMs(): number | null;
+  /** How far the agreed clock is behind license time, where that is more than 60 s; else null. */
+  behindMs(): number | null;
   /** Whether enough clocks agree now. Otherwise time advances from the last agreement. */
   readonly isAgreed: boolean;
   /**
@@ -35,10 +55,24 @@ export interface TriadClock {
    * accepted; else null.
    */
   pendingLeapMs(): number | null;
+  /** Whether the pending leap is so large that only an operator can accept it. */
+  readonly isLeapRefused: boolean;
   /** An operator accepts the leap: from now on the agreed clock counts. */
   acceptLeap(): void;
+  /** An operator has restored a backup, which explains a step of any size at this start. */
+  acceptStart(): void;
   /** Adds a listener for alarms, agreement, and leaps that wait. */
   onChange(listener: () => void): void;
+}
+
+/** What a clock needs to know of the ledger. */
+export interface AppliedTime {
+  /** The last applied license time, UTC ms; 0 before the first. */
+  readonly licenseTimeMs: number;
+  /** How often license time was set back. */
+  readonly resets: number;
+  /** Whether the active ledger version can undo a step. */
+  readonly canUndo: boolean;
 }
 
 /** Options of a triad's clock. */
@@ -48,8 +82,9 @@ export interface TriadClockOptions {
   readonly network: Pick<PeerNetwork, 'self' | 'channel'>;
   /** The license's servers, this one among them. */
   members(): readonly PeerId[];
-  /** The last applied license time, UTC ms; 0 before the first. */
-  licenseTimeMs(): number;
+  applied(): AppliedTime;
+  /** Whether this server follows a leader. */
+  isStandby(): boolean;
   /** A server that reaches no other uses its own clock. */
   readonly isAloneEnough?: boolean;
   /** How often clocks are exchanged, ms. Default 1 s. */
@@ -61,6 +96,10 @@ const everyMsDefault = 1_000;
 const staleExchanges = 5;
 /** The longest round trip of an answer that is used, ms. A slower answer says too little about the other clock. */
 const roundTripMsMax = 5_000;
+/** A server that has followed a leader for this many exchanges has joined running servers, and waits as they do. */
+const startExchanges = 10;
+
+const reportedKeys = ['alarms', 'isAgreed', 'isLeaping', 'isRefused', 'isBehind'] as const;
 
 /** Makes the clock of one server, on channel `clock` of its network. */
 export function createTriadClock(options: TriadClockOptions): TriadClock {
@@ -88,10 +127,15 @@ class ExchangedClock implements TriadClock {
   readonly #listeners: (() => void)[] = [];
   #state = clockAtStart;
   #lastStamp: RunningTime = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
+  #resets = 0;
+  /** The reset that this server has proposed, and the number of resets before it. */
+  #proposedReset: { readonly toMs: number; readonly resets: number } | undefined;
+  #isAccepted = false;
+  #standbyExchanges = 0;
   #questions = 0;
   #timer: Timer | undefined;
   #isRunning = false;
-  #reported = { alarms: '', isAgreed: false, isLeaping: false };
+  #reported = { alarms: '', isAgreed: false, isLeaping: false, isRefused: false, isBehind: false };
 
   constructor(options: TriadClockOptions) {
     this.#options = options;
@@ -121,12 +165,38 @@ class ExchangedClock implements TriadClock {
   }
 
   stampMs(): number {
-    const { runtime, licenseTimeMs } = this.#options;
+    const { runtime } = this.#options;
+    const appliedMs = this.#applied().licenseTimeMs;
     const last = this.#lastStamp;
-    const appliedMs = licenseTimeMs();
     // Many commands are stamped within a millisecond: the last stamp is used again, unless a later one was applied.
     if (runtime.monotonic() - last.atMs < 1 && last.ms >= appliedMs && appliedMs > 0) return last.ms;
     return this.#decide().stampMs;
+  }
+
+  stamped(): ClockStep {
+    const { start } = this.#state;
+    const isAccepted = this.#isAccepted || start === 'accepted';
+    this.#isAccepted = false;
+    if (start !== 'over') this.#state = afterStamp(this.#decide(), this.#options.runtime.monotonic());
+    if (isAccepted) return 'accepted';
+    return start === 'over' ? 'agreed' : 'start';
+  }
+
+  resetting(toMs: number | undefined): void {
+    this.#proposedReset = toMs === undefined ? undefined : { toMs, resets: this.#applied().resets };
+    if (toMs !== undefined) this.#forgetStamps();
+  }
+
+  agreedMs(): number | null {
+    return this.#decide().agreedMs;
+  }
+
+  behindMs(): number | null {
+    return this.#decide().behindMs;
+  }
+
+  get isLeapRefused(): boolean {
+    return this.#decide().isRefused;
   }
 
   alarmOf(peer: PeerId): boolean {
@@ -154,8 +224,13 @@ class ExchangedClock implements TriadClock {
   acceptLeap(): void {
     const leapMs = this.pendingLeapMs();
     this.#state = acceptClock(this.#state, this.#options.runtime.monotonic());
+    this.#isAccepted = leapMs !== null;
     if (leapMs !== null) this.#options.logger.warn('an operator accepted the jump in license time', { leapMs });
     this.#refresh();
+  }
+
+  acceptStart(): void {
+    this.#state = { ...this.#state, start: 'accepted' };
   }
 
   onChange(listener: () => void): void {
@@ -191,6 +266,8 @@ class ExchangedClock implements TriadClock {
   }
 
   #exchange(): void {
+    if (this.#state.start !== 'over' && this.#options.isStandby() && ++this.#standbyExchanges >= startExchanges)
+      this.#state = { ...this.#state, start: 'over' };
     for (const clock of this.#peers.values()) this.#ask(clock);
     this.#refresh();
     this.#timer = this.#options.runtime.setTimer(this.#everyMs, () => this.#exchange());
@@ -223,8 +300,23 @@ class ExchangedClock implements TriadClock {
     return runtime.now() - runtime.monotonic() - reading.ownBaseMs;
   }
 
+  /** The ledger's time, or the time of a reset that is about to be applied. */
+  #applied(): AppliedTime {
+    const applied = this.#options.applied();
+    if (applied.resets !== this.#resets) this.#forgetStamps();
+    this.#resets = applied.resets;
+    const proposed = this.#proposedReset;
+    return proposed?.resets === applied.resets ? { ...applied, licenseTimeMs: proposed.toMs } : applied;
+  }
+
+  #forgetStamps(): void {
+    this.#state = afterReset(this.#state);
+    this.#lastStamp = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
+  }
+
   #decide(): ClockDecision {
     const { runtime } = this.#options;
+    const { licenseTimeMs, canUndo } = this.#applied();
     const monotonicMs = runtime.monotonic();
     const decision = decideClock(this.#state, {
       monotonicMs,
@@ -235,7 +327,8 @@ class ExchangedClock implements TriadClock {
           .filter((ms) => ms !== undefined),
       ],
       members: this.#options.isAloneEnough === true ? 1 : this.#options.members().length,
-      licenseTimeMs: this.#options.licenseTimeMs(),
+      licenseTimeMs,
+      canUndo,
     });
     this.#state = decision.state;
     this.#lastStamp = { ms: decision.stampMs, atMs: monotonicMs };
@@ -245,19 +338,30 @@ class ExchangedClock implements TriadClock {
   /** Logs changes, and calls the listeners. */
   #refresh(): void {
     const { logger } = this.#options;
-    const { isAgreed, pendingLeapMs } = this.#decide();
+    const { isAgreed, pendingLeapMs, isRefused, behindMs } = this.#decide();
     const off = this.#options.members().filter((member) => this.alarmOf(member));
     const before = this.#reported;
-    const now = { alarms: off.join(' '), isAgreed, isLeaping: pendingLeapMs !== null };
+    const now = {
+      alarms: off.join(' '),
+      isAgreed,
+      isLeaping: pendingLeapMs !== null,
+      isRefused,
+      isBehind: behindMs !== null,
+    };
     this.#reported = now;
-    if (now.alarms === before.alarms && isAgreed === before.isAgreed && now.isLeaping === before.isLeaping) return;
+    if (reportedKeys.every((key) => now[key] === before[key])) return;
     if (off.length > 0 && now.alarms !== before.alarms) {
       logger.warn('clock alarm: this clock differs from the agreed time by more than 60 s', { servers: off });
     }
     if (before.isAgreed && !isAgreed) {
       logger.warn('too few server clocks agree: time continues from the last agreed value');
     }
-    if (now.isLeaping && !before.isLeaping) {
+    if (now.isBehind && !before.isBehind) logger.warn('the clocks are behind license time', { behindMs });
+    if (isRefused && !before.isRefused) {
+      logger.error('the clocks are more than 35 days ahead of license time; waiting for `lic time accept`', {
+        leapMs: pendingLeapMs,
+      });
+    } else if (now.isLeaping && !before.isLeaping) {
       logger.warn(
         'license time would jump forward; waiting for the clocks to agree for ten minutes, or for `lic time accept`',
         {

@@ -17,6 +17,7 @@ import type { LogRules } from './log-rules.ts';
 import type { Propose } from './propose.ts';
 import type { ServerFacts } from './server-facts.ts';
 import type { ServerStatus } from './server-status.ts';
+import type { TimeKeeper } from './time-keeper.ts';
 
 /**
  * The dependencies that the components of a server share. Each component declares those that it uses with a `Pick`,
@@ -65,6 +66,7 @@ export interface ServerContext {
 export interface MemberContext extends ServerContext {
   readonly consensus: Consensus<LedgerResult>;
   readonly propose: Propose;
+  readonly timeKeeper: TimeKeeper;
   /**
    * Whether nothing may be granted: the states of servers differ (guarantee M7 States that differ),
    * or this instance yields to a rival and the log has no `yield` command yet.

@@ -18,20 +18,22 @@ export type Propose = (command: Unstamped) => Promise<LedgerResult>;
 export function createPropose(
   consensus: Pick<Consensus<LedgerResult>, 'propose' | 'readBarrier'>,
   ledger: Pick<Ledger, 'replyWithoutEffect'>,
-  stampMs: () => number,
+  stamp: (kind: LedgerCommand['kind']) => number,
   gate?: Pick<ProposalGate, 'wait'>,
 ): Propose {
   return async (command) => {
     const held = gate?.wait();
     if (held !== undefined) await held;
     // This mutates the caller's object, since a copy would take most of this function's time.
-    const stamped = Object.assign(command, { at: stampMs() }) as LedgerCommand;
+    const stamped = Object.assign(command, { at: stamp(command.kind) }) as LedgerCommand;
     if (ledger.replyWithoutEffect(stamped) !== undefined) {
       // If the command has no `seq`, a newer leader may know its session or borrow. If it has one, this server has
       // served the session, so an unknown session has ended.
       if (!('seq' in stamped)) await consensus.readBarrier();
       const reply = ledger.replyWithoutEffect(stamped);
       if (reply !== undefined) return { reply, events: [], lines: [] };
+      // License time may have been reset during the wait.
+      Object.assign(stamped, { at: stamp(command.kind) });
     }
     return (await consensus.propose(encodeCommand(stamped))).result;
   };

@@ -31,7 +31,7 @@ export function behaviourOf({ host }: Pick<ServerOptions, 'host'>): Behaviour {
     isProcessOverloaded: () => host.isOverloaded(),
     stallPollMs,
 
-    createClock: ({ runtime, licenseTimeMs }) => createHostedClock(runtime, licenseTimeMs),
+    createClock: (options) => createHostedClock(host, options),
     termHooks: (parts) => hostedTermHooks(host, parts),
     sessionHooks: (context) => hostedSessionHooks(host, context),
     signing: hostedSigning,

@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core/internal';
+import { createLedger, timeStepsVersion } from '@lic/core/internal';
 import { notice } from '@lic/protocol';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';
@@ -69,16 +69,19 @@ export function composeCluster(
   const { self } = peers;
   const calls = createPeerCalls(peers, { runtime });
   serverAddresses.follow({ runtime, peers, calls, onChange: () => roster.readdressed() });
-  const licenseTimeMs = (): number => ledger.summary().licenseTimeMs;
   const clock = behaviour.createClock({
     runtime,
     logger,
     network: peers,
     members: () => roster.voters,
-    licenseTimeMs,
+    applied() {
+      const { licenseTimeMs, timeSteps, ledgerVersion } = ledger.summary();
+      return { licenseTimeMs, resets: timeSteps.resets, canUndo: ledgerVersion >= timeStepsVersion };
+    },
+    isStandby: (): boolean => status.view().state === 'standby',
     isAloneEnough: logRules.isOwnClockEnough,
   });
-  const status = new ServerStatus({ logRules, ledger, roster, peers, clock });
+  const status: ServerStatus = new ServerStatus({ logRules, ledger, roster, peers, clock });
   clock.onChange(() => status.changed());
   status.onChange(behaviour.onChange);
   const sightings = new RivalSightings(runtime);

@@ -28,6 +28,7 @@ import type { CommitWatch } from '../../observe/watchers/commit-watch.ts';
 import type { DiskWatch } from '../../observe/watchers/disk-watch.ts';
 import type { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
+import type { RefusedLeapRecorder } from '../../observe/watchers/refused-leap-recorder.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
 import type { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
@@ -122,6 +123,7 @@ export interface Member extends MemberContext, MemberClusterComponents {
   readonly logFiles: LogFilesWatch;
   readonly slowestDisk: SlowestDisk;
   readonly readiness: Readiness;
+  readonly refusedLeaps: RefusedLeapRecorder;
   /** Components that run in the background. They are started before consensus, and stopped before it. */
   readonly tasks: readonly { start?(): void; stop(): void }[];
   /** If peers have shown that the data directory is an older copy, takes the peers' addresses from the license file. */

@@ -9,6 +9,7 @@ import { IncidentRecorder } from '../../observe/watchers/incident-recorder.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
 import { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
+import { RefusedLeapRecorder } from '../../observe/watchers/refused-leap-recorder.ts';
 import { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import { BorrowService } from '../../sessions/borrows/borrow-service.ts';
 import { ActiveClock } from '../../sessions/holds/active-clock.ts';
@@ -62,9 +63,9 @@ export function composeServer(parts: ServerParts): ComposedServer {
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
   const { behaviour, activeClock, endingAges, localActions, rollbacks, usage, reports, demand } = server;
-  const { consensus, commits, gate, propose } = composeConsensus(server, joined);
+  const { consensus, commits, gate, timeKeeper, propose } = composeConsensus(server, joined);
   const isHalted = (): boolean => states.isHalted || rivals.isHalted;
-  const context: MemberContext = { consensus, propose, isHalted, ...server.context };
+  const context: MemberContext = { consensus, propose, timeKeeper, isHalted, ...server.context };
   const { options, logRules, self, clock } = context;
   const isAwaitingHolders = (): boolean => term.sessions?.returnEstimate.isAwaitingHolders === true;
   const cluster = composeMemberCluster(context, parts, isAwaitingHolders);
@@ -111,16 +112,27 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const readiness = new Readiness(context, disk);
   const logFiles = new LogFilesWatch({ store: options.store, ...context });
   const sweeper = new AcknowledgementSweeper({ reports, demand, ...context });
+  const refusedLeaps = new RefusedLeapRecorder(context);
   const awaitsUpgrade = options.holdUpgrade === true || supportedVersion(options) < ledgerVersions.max;
   const tasks = behaviour.chooseTasks({
     // A server that starts during an upgrade has to raise the ledger version later.
-    essential: () => [members, term, signer, localActions, sweeper, rollbacks, ...(awaitsUpgrade ? [versions] : [])],
+    essential: () => [
+      members,
+      timeKeeper,
+      term,
+      signer,
+      localActions,
+      sweeper,
+      rollbacks,
+      ...(awaitsUpgrade ? [versions] : []),
+    ],
     all: () => [
       failback,
       states,
       versions,
       duplicates,
       members,
+      timeKeeper,
       term,
       signer,
       directory,
@@ -132,6 +144,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       readiness,
       sweeper,
       new IncidentRecorder(context),
+      refusedLeaps,
       new EndingAgeExchange({ endingAges, onOlder: (grant) => term.sessions?.endingAged(grant), ...context }),
       rollbacks,
       yieldEnding,
@@ -151,6 +164,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     slowestDisk,
     logFiles,
     readiness,
+    refusedLeaps,
     checkForOlderCopy,
     tasks,
   };

@@ -7,8 +7,8 @@ import type { Behaviour } from './behaviour.ts';
 /** Clients repeat a request through another server after so many peer rounds (`lan`: 250 ms, `wan`: 1 s). */
 const repeatAfterRounds = 2.5;
 /**
- * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take a
- * quiet night for one (guarantee T2 No leaps).
+ * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take
+ * quiet weeks for one (guarantee T2 No leaps). These commands add nothing to the usage record.
  */
 const logIdleMsMax = 300_000;
 

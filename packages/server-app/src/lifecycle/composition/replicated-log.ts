@@ -3,6 +3,7 @@ import type { MemberContext } from '../../cluster/replica/context.ts';
 import { hintOf, type LeaderView } from '../../cluster/replica/leader-view.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import { createPropose } from '../../cluster/replica/propose.ts';
+import { TimeKeeper } from '../../cluster/replica/time-keeper.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
 import { timeLeaderChanges } from '../../observe/metrics/leader-change-timer.ts';
 import { meteredConsensus } from '../../observe/metrics/metered-consensus.ts';
@@ -31,6 +32,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
   return createLedgerStateMachine(ledger, logger, {
     onApplied: (result, index, command) => {
       const { demand, rollbacks, queries, endingAges, member } = server();
+      member?.timeKeeper.applied();
       const { events, lines } = result;
       usage?.add(lines);
       for (const event of events) {
@@ -38,6 +40,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         endingAges.applied(event, index);
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
+        if (kind === 'incident') member?.refusedLeaps.recorded(event);
         if (kind === 'drainChanged' || kind === 'yieldChanged' || kind === 'recovered') status.changed();
         if (kind === 'recovered') rollbacks.recovered();
       }
@@ -49,6 +52,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
       behaviour.onChange();
     },
     onRestored: () => {
+      server().member?.timeKeeper.applied();
       server().endingAges.restored(ledger.endingGrants());
       signerGuard.undecided.clear();
       usage?.restored();
@@ -65,7 +69,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
 
 /** Creates the consensus engine, and the function through which all components propose commands. */
 export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
-  const { options, runtime, logger, timing, ledger, roster, peers, clock } = server;
+  const { options, runtime, logger, timing, ledger, roster, peers, clock, activeClock } = server;
   const { meter } = options;
   const consensus = joined.create<LedgerResult>({
     runtime,
@@ -81,7 +85,11 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
   const commits = new CommitWatch(consensus, server);
   const metered = meter ? meteredConsensus(commits, meter, server) : commits;
   const gate = new ProposalGate(() => consensus.status().term);
-  return { consensus, commits, gate, propose: createPropose(metered, ledger, () => clock.stampMs(), gate) };
+  if (joined.isRestored) clock.acceptStart();
+  const runningMs = (): number => activeClock.unfrozenMs();
+  const timeKeeper = new TimeKeeper({ consensus: metered, gate, runningMs, ...server.context });
+  const propose = createPropose(metered, ledger, (kind) => timeKeeper.stamp(kind), gate);
+  return { consensus, commits, gate, timeKeeper, propose };
 }
 
 /** Passes the events of consensus on to the components. */
@@ -90,13 +98,17 @@ export function followConsensus(
   member: Member,
   { backend }: ServerParts,
 ): void {
-  const { consensus, failback, term } = member;
+  const { consensus, failback, timeKeeper, term } = member;
   consensus.on({
     onControlGained: (number) => {
+      timeKeeper.lead();
       failback.leadershipGained();
       term.gained(number);
     },
-    onControlLost: (number) => term.lost(number),
+    onControlLost: (number) => {
+      timeKeeper.stop();
+      term.lost(number);
+    },
     onChange: () => {
       status.changed();
       void member.checkForOlderCopy();

@@ -1,5 +1,6 @@
 import { needsSharedLog } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { restoredEntry } from '../../admin/backup/restore-data-directory.ts';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import { FormationOverride } from '../../cluster/forming/formation-override.ts';
 import { formTriad } from '../../cluster/forming/forming.ts';
@@ -68,6 +69,7 @@ export class LocalLogBackend implements LogBackend {
     return {
       formed,
       isContinued: !isRecovering && (contents.entries.length > 0 || contents.snapshot !== undefined),
+      isRestored: isRecovering && contents.snapshot?.index === restoredEntry.index,
       self: { id: parts.self, incarnation },
       create: (context) => consensus({ ...context, store, contents, isRecovering }),
     };

@@ -67,6 +67,8 @@ export interface JoinedLog {
   readonly formed: FormedRecord;
   /** The log is expected to have all that this server has applied in earlier runs. */
   readonly isContinued: boolean;
+  /** Whether this is the first start after `lic restore`. */
+  readonly isRestored?: boolean;
   readonly self: Member;
   /** Makes the consensus engine, which takes over the open data directory. Called once. */
   create<Result>(context: ConsensusContext): Consensus<Result>;

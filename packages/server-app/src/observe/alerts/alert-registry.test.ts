@@ -31,6 +31,22 @@ it('stays resolved when an older registry is merged, even if the clock went back
   expect(registry.due(mail)).toEqual([]);
 });
 
+it('leaves a wrong year once license time was set back, even if a peer still has the entries of that year', () => {
+  const wrongMs = 1e12;
+  const lost = notice('SERVER_LOST', 'It is lost.');
+  let latestMs = wrongMs;
+  const registry = new AlertRegistry(() => latestMs);
+  see(registry, wrongMs, expiring, lost);
+  const ofPeer = registry.entries;
+  latestMs = 5;
+  see(registry, 5, lost);
+  registry.merge(ofPeer);
+  expect(registry.due(mail)).toMatchObject([
+    { notice: { id: expiring.id }, state: 'resolved', changedMs: 5 },
+    { notice: { id: lost.id }, state: 'firing', sinceMs: 5 },
+  ]);
+});
+
 it('stays small under a flood of one code, without delaying other codes', () => {
   const registry = new AlertRegistry();
   for (let round = 1; round < 15; round++) {

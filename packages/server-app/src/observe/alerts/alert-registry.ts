@@ -31,6 +31,8 @@ export const alertLimits = {
   resolvedMsMax: dayMs,
   /** How long a resolution is repeated, as Alertmanager expects of its clients, ms. */
   resolvedRepeatMs: 5 * 60_000,
+  /** An entry that is dated further ahead was made under a wrong clock, ms. */
+  aheadMsMax: 3_600_000,
 } as const;
 
 /** One observation of the sender. */
@@ -58,6 +60,13 @@ export class AlertRegistry {
   #differing = new Map<string, number>();
   #observation: Observation | undefined;
 
+  readonly #latestMs: () => number;
+
+  /** `latestMs`: the latest time that it can be now. */
+  constructor(latestMs: () => number = () => Number.POSITIVE_INFINITY) {
+    this.#latestMs = latestMs;
+  }
+
   get entries(): AlertEntry[] {
     return [...this.#entries.values()];
   }
@@ -67,8 +76,8 @@ export class AlertRegistry {
       const { id } = entry.notice;
       const known = this.#entries.get(id);
       if (known === undefined) this.#entries.set(id, entry);
-      else if (known.changedMs < entry.changedMs) this.#supersede(known, entry);
-      else if (known.changedMs > entry.changedMs) this.#supersede(entry, known);
+      else if (this.#isOlder(known, entry)) this.#supersede(known, entry);
+      else if (this.#isOlder(entry, known)) this.#supersede(entry, known);
       else this.#entries.set(id, { ...known, sentTo: [...new Set([...known.sentTo, ...entry.sentTo])] });
     }
     const ended = this.entries.filter(({ state }) => state !== 'firing').sort((a, b) => b.changedMs - a.changedMs);
@@ -90,6 +99,8 @@ export class AlertRegistry {
       else this.#change(notice, state, Math.round(nowMs - (elapsedMs - firstMs)));
     };
     const ids = new Set(present.map(({ id }) => id));
+    for (const entry of this.entries)
+      if (entry.state !== 'firing' && this.#isMisdated(entry)) this.merge([{ ...entry, changedMs: Math.round(nowMs) }]);
     for (const { notice, state } of this.entries) {
       if (state !== 'firing' || ids.has(notice.id)) continue;
       if (ignore.includes(notice.code)) change(notice, 'replaced');
@@ -149,17 +160,30 @@ export class AlertRegistry {
     this.#entries.set(id, { ...older, ...end, notice: { ...notice, id }, noticeId: notice.id, state: 'replaced' });
   }
 
+  #isMisdated({ changedMs }: AlertEntry): boolean {
+    return changedMs > this.#latestMs() + alertLimits.aheadMsMax;
+  }
+
+  /** An entry from a wrong time is older than all others, since that time was undone. */
+  #isOlder(one: AlertEntry, other: AlertEntry): boolean {
+    const isMisdated = this.#isMisdated(one);
+    return isMisdated === this.#isMisdated(other) ? one.changedMs < other.changedMs : isMisdated;
+  }
+
   #isNewOrWorse({ id, code, severity }: Notice): boolean {
     const known = this.#entries.get(id);
-    if (known?.state === 'firing') return rank(severity) > rank(known.notice.severity);
+    if (known?.state === 'firing') return this.#isMisdated(known) || rank(severity) > rank(known.notice.severity);
     const firing = this.entries.filter(({ state, notice }) => state === 'firing' && notice.code === code);
     return firing.length < alertLimits.firingPerCodeMax;
   }
 
   #change(notice: Notice, state: AlertEntry['state'], atMs: number): void {
     const known = this.#entries.get(notice.id);
-    const changedMs = Math.max(atMs, (known?.changedMs ?? 0) + 1);
-    this.merge([{ notice, state, sinceMs: known?.state === 'firing' ? known.sinceMs : atMs, changedMs, sentTo: [] }]);
+    const isMisdated = known !== undefined && this.#isMisdated(known);
+    const changedMs = isMisdated ? atMs : Math.max(atMs, (known?.changedMs ?? 0) + 1);
+    // Receivers know an alert by its beginning, so even a wrong one stays in the resolution.
+    const isContinued = known?.state === 'firing' && !(isMisdated && state === 'firing');
+    this.merge([{ notice, state, sinceMs: isContinued ? known.sinceMs : atMs, changedMs, sentTo: [] }]);
   }
 }
 

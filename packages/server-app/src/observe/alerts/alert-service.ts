@@ -34,7 +34,7 @@ const waitMs = 2_000;
  */
 export class AlertService extends PeriodicTask {
   readonly #parts: AlertServiceParts;
-  readonly #registry = new AlertRegistry();
+  readonly #registry = new AlertRegistry(() => Math.max(this.#parts.clock.stampMs(), this.#parts.runtime.now()));
   readonly #file: AlertFile;
   readonly #sender: AlertSender;
   /** The deliveries in progress, by channel. */

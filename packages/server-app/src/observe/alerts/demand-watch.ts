@@ -57,8 +57,10 @@ export class DemandWatch {
         return { feature, name, sinceMs: since.get(name) ?? runtime.monotonic() };
       })
       .sort((a, b) => a.sinceMs - b.sinceMs);
-    const oldestMs = clock.stampMs() - limits.denials.withinMs;
-    for (const atMs of this.#denials.keys()) if (atMs < oldestMs) this.#denials.delete(atMs);
+    const nowMs = clock.stampMs();
+    // A bucket is in the future if license time was set back.
+    for (const atMs of this.#denials.keys())
+      if (Math.abs(atMs - nowMs) > limits.denials.withinMs) this.#denials.delete(atMs);
   }
 
   notices(): readonly Notice[] {

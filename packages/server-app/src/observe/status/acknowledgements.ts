@@ -14,7 +14,9 @@ const measured: ReadonlySet<string> = new Set<NoticeCode>([
   'FREQUENT_ELECTIONS',
   'LOG_LINES_DROPPED',
   'MANY_DENIALS',
+  'TIME_BEHIND',
   'TIME_LEAP',
+  'TIME_STEP_REFUSED',
   'USAGE_INCOMPLETE',
   'WRONG_SECRETS',
 ]);

@@ -1,11 +1,12 @@
 import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
-import { type Notice, notice } from '@lic/protocol';
+import type { Notice } from '@lic/protocol';
 import { noticeLine } from '@lic/protocol/internal';
 import { versionFacts } from '../../cluster/members/upgrade-hold.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
+import { clockNotices } from '../watchers/clock-notices.ts';
 import { historyFacts, notFollowingNotices } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
@@ -72,9 +73,6 @@ function causeOfQuotedError(trouble: string): Cause<TroubleCode> {
 
 async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
   const { license, clock, peers, roster } = parts;
-  const notices = [...(await license.notices()), ...notFollowingNotices(parts)];
-  const leapMs = clock.pendingLeapMs();
-  if (leapMs !== null)
-    notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
+  const notices = [...(await license.notices()), ...notFollowingNotices(parts), ...clockNotices(clock)];
   return [...notices, ...refusalNotices(peers.refusals(), roster, peers)];
 }

@@ -1,6 +1,7 @@
 import type { Runtime } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { PeriodicTask } from '@lic/runtime/internal/async';
+import { outageMsMin } from '../../cluster/clock/served-time.ts';
 import { stalledTimerMs } from '../../cluster/peers/answer-timer.ts';
 
 /** How often the clock checks for a stall of the event loop, ms: a fraction of the margin, within these bounds. */
@@ -30,6 +31,7 @@ export class ActiveClock extends PeriodicTask {
   readonly #pollMs: number;
   readonly #stallMsMin: number;
   #stalledMs = 0;
+  #frozenMs = 0;
   #lastMs: number;
   #checkedMs: number;
   /** The periods before late checks, in which the process may not have run; monotonic ms, oldest first. */
@@ -53,6 +55,7 @@ export class ActiveClock extends PeriodicTask {
     const readMs = this.#runtime.monotonic();
     const pastMs = readMs - this.#lastMs;
     this.#lastMs = readMs;
+    if (pastMs > outageMsMin) this.#frozenMs += pastMs;
     if (pastMs > this.#stallMsMin) this.#stalledMs += pastMs;
     else if (this.#wasOverloaded) {
       const stoppedMs = Math.min(pastMs, this.#graceMs);
@@ -60,6 +63,12 @@ export class ActiveClock extends PeriodicTask {
       this.#graceMs -= stoppedMs;
     } else this.#graceMs = Math.min(graceMsMax, this.#graceMs + pastMs * graceRefillShare);
     return readMs - this.#stalledMs;
+  }
+
+  /** A monotonic clock that leaves out only stalls as long as an outage, such as a paused virtual machine. */
+  unfrozenMs(): number {
+    this.now();
+    return this.#lastMs - this.#frozenMs;
   }
 
   /**

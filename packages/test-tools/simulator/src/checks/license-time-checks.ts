@@ -1,3 +1,4 @@
+import type { LedgerCommand } from '@lic/core';
 import type { Fail } from './violation.ts';
 
 /**
@@ -5,12 +6,14 @@ import type { Fail } from './violation.ts';
  * passed (guarantee T2 No leaps), ms.
  */
 const leapMsMax = 3_600_000;
+/** The same limit for servers that start. */
+const startStepMsMax = 35 * 24 * leapMsMax;
 /** Clocks are set and drift during a run, ms. Runs are shorter than the 10 minutes. */
 const leapToleranceMs = 120_000;
 
 /**
- * License time never runs back and never leaps, from one entry of the log to the next (guarantee I7
- * License time never runs back).
+ * License time neither runs back nor leaps, except by the commands for that (guarantee I7
+ * License time runs back only by a reset).
  */
 export class LicenseTimeChecks {
   readonly #fail: Fail;
@@ -35,15 +38,17 @@ export class LicenseTimeChecks {
   }
 
   /** Checks the license time after an entry, whichever server applied it first. */
-  check(licenseMs: number, index: number): void {
+  check(licenseMs: number, index: number, command: LedgerCommand): void {
     const atMs = this.#nowMs();
     const newest = this.#newest;
     this.#newest = { licenseMs, atMs };
     // The first command sets license time, so it may step by any amount.
     if (newest === undefined || newest.licenseMs === 0) return;
-    if (licenseMs < newest.licenseMs) this.#fail('I7', `license time ran back with entry ${index}`);
+    if (licenseMs < newest.licenseMs && command.kind !== 'resetTime')
+      this.#fail('I7', `license time ran back with entry ${index}`);
     const leapMs = licenseMs - newest.licenseMs - (atMs - newest.atMs);
-    if (leapMs > leapMsMax + leapToleranceMs && !this.#isLeapAccepted)
+    const isStart = command.kind === 'clock' && command.step === 'start';
+    if (leapMs > (isStart ? startStepMsMax : leapMsMax) + leapToleranceMs && !this.#isLeapAccepted)
       this.#fail('I7', `license time leapt by ${Math.round(leapMs / 60_000)} min with entry ${index}, unaccepted`);
   }
 }

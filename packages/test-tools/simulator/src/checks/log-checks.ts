@@ -123,7 +123,8 @@ export class LogChecks {
     const before = isFirst ? queuesBefore(ledger, decodeCommand(command)) : undefined;
     const result = apply();
     const now = ledger.summary().licenseTimeMs;
-    if (now < licenseTimeMs) this.#parts.fail('I7', `license time ran back at ${server} with entry ${index}`);
+    if (now < licenseTimeMs && decodeCommand(command).kind !== 'resetTime')
+      this.#parts.fail('I7', `license time ran back at ${server} with entry ${index}`);
     const entry = {
       command,
       hash: ledger.hash(),
@@ -134,7 +135,7 @@ export class LogChecks {
     this.#compare(index, entry);
     if (before === undefined) return result;
     if (before.command.kind === 'acceptTime') this.#time.acceptLeap();
-    this.#time.check(now, index);
+    this.#time.check(now, index, before.command);
     this.#queues.noteEpoch(before, ledger, index);
     for (const event of result.events) if (event.kind === 'movedIn') this.#noteMove(event.grant);
     this.#checkPools(server, ledger, index);

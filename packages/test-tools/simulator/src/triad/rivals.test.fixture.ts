@@ -135,7 +135,7 @@ export async function rivalNotices(cluster: Cluster, server: ClusterServer): Pro
   return (await cluster.status(server)).noticeDetails.filter(({ code }) => code === 'OTHER_INSTANCE');
 }
 
-async function usageLinesOf(server: ClusterServer): Promise<readonly string[]> {
+export async function usageLinesOf(server: ClusterServer): Promise<readonly string[]> {
   return [...(await usageFilesOf(server)).values()].join('').split('\n').slice(0, -1);
 }
 

@@ -90,11 +90,7 @@ describe('older copies of all three data directories', () => {
     await show(cluster, receipt);
     expect(await noticed(cluster)).not.toBe('');
 
-    expect(await admin(cluster, { verb: 'rollbackAccept' })).toMatchObject({
-      message: expect.stringContaining('lic time accept'),
-    });
-    await admin(cluster, { verb: 'timeAccept' });
-    await admin(cluster, { verb: 'rollbackAccept' });
+    expect(await admin(cluster, { verb: 'rollbackAccept' })).toMatchObject({ t: 'adminAnswer' });
     await restartAll(cluster);
     await show(cluster, receipt);
     expect(await noticed(cluster)).toBe('');

@@ -41,6 +41,8 @@ export interface CustomerServerOptions {
    * nothing new until one longest hold after that time.
    */
   readonly lossNoticedAtMs: number;
+  /** The process clock's `gaps`. */
+  readonly timeGaps?: ServerHost['timeGaps'];
   /** The process clock's `markAtLossMs`. If it is later than `lossNoticedAtMs`, the wait counts from it. */
   readonly markAtLossMs?: number | undefined;
   /**

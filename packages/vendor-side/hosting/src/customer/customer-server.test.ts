@@ -48,6 +48,7 @@ describe('what a customer may ask', () => {
       { verb: 'reload', license: old },
       { verb: 'licenseAdd', license: old, yes: true },
       { verb: 'timeAccept' },
+      { verb: 'timeReset', yes: true },
       { verb: 'rollbackAccept' },
     ] as const;
     for (const request of requests)

@@ -272,6 +272,7 @@ class RunningCustomer implements CustomerServer {
       recovery,
       openingWaitMs,
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
+      timeGaps: this.#options.timeGaps,
       isOverloaded: () => this.#options.load?.isOverloaded ?? false,
       returnMs: () => this.#options.load?.returnMs ?? 0,
       refusalOf: (message, key) => rulesOf(key).refusalOf(message, key) ?? this.#dailyUsage.refusalOf(message),

@@ -50,7 +50,7 @@ export const customerVerbs: readonly Verb[] = [
 /** The other verbs, by the reason that their refusal gives. A test fails for a verb that is in neither list. */
 export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
   'the vendor manages the license': ['reload', 'licenseAdd', 'licenseRemove', 'licenseFiles'],
-  'the vendor manages the clock': ['time', 'timeAccept'],
+  'the vendor manages the clock': ['time', 'timeAccept', 'timeReset'],
   'the vendor backs up and recovers the data': [
     'backup',
     'repair',

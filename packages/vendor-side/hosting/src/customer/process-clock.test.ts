@@ -20,40 +20,61 @@ async function setUp() {
 describe('ProcessClock', () => {
   it('applies a leap only after ten steady minutes', async () => {
     const { world, runtime, clock, startMs } = await setUp();
-    runtime.stepWall(yearMs);
+    runtime.stepWall(35 * dayMs);
     await world.run({ forMs: 9 * minuteMs });
     expect(clock.runtime.now()).toBe(startMs + 9 * minuteMs);
-    expect(clock.pendingLeapMs).toBe(yearMs);
+    expect(clock.pendingLeapMs).toBe(35 * dayMs);
     await world.run({ forMs: 2 * minuteMs });
     expect(clock.runtime.now()).toBe(runtime.now());
   });
 
   it('finds a leap across a restart, and remembers that it was accepted', async () => {
-    const { runtime, clock, open, startMs } = await setUp();
+    const { world, runtime, clock, open, startMs } = await setUp();
     await clock.close();
     runtime.stepWall(yearMs);
     const restarted = await open();
-    expect(restarted.runtime.now()).toBe(startMs);
+    await world.run({ forMs: 60 * minuteMs });
+    expect(restarted.runtime.now()).toBe(startMs + 60 * minuteMs);
     await restarted.accept();
-    expect((await open()).runtime.now()).toBe(startMs + yearMs);
+    expect((await open()).runtime.now()).toBe(runtime.now());
   });
 
   it.for([
-    { ageDays: 1, passedDays: 1 },
-    { ageDays: 31, passedDays: 31 },
-    { ageDays: 32, passedDays: 0 },
-    { ageDays: -1, passedDays: 0 },
-  ])('moves $passedDays days on when a backup of $ageDays days is restored', async ({ ageDays, passedDays }) => {
-    const { runtime, storage, clock, startMs } = await setUp();
+    { downDays: 1, passedDays: 1 },
+    { downDays: 35, passedDays: 35 },
+    { downDays: 36, passedDays: 0 },
+    { downDays: -1, passedDays: 0 },
+  ])('moves $passedDays days on at a start after $downDays days', async ({ downDays, passedDays }) => {
+    const { runtime, clock, open, startMs } = await setUp();
     await clock.close();
-    runtime.stepWall(ageDays * dayMs);
-    const restored = { ...storage, lossNoticedAtMs: runtime.now() };
-    const start = () => ProcessClock.open(restored, { runtime, logger: silentLogger });
-    expect((await start()).runtime.now()).toBe(startMs + passedDays * dayMs);
+    runtime.stepWall(downDays * dayMs);
+    expect((await open()).runtime.now()).toBe(startMs + passedDays * dayMs);
+  });
 
-    // The restore explains no later step.
-    runtime.stepWall(2 * dayMs);
-    expect((await start()).runtime.now()).toBe(startMs + passedDays * dayMs);
+  it.for([
+    { minutes: 9, aheadMs: 0 },
+    { minutes: 10, aheadMs: dayMs },
+  ])('is $aheadMs ms ahead if the clock of its start returns after $minutes minutes', async ({ minutes, aheadMs }) => {
+    const { world, runtime, clock, open } = await setUp();
+    await clock.close();
+    runtime.stepWall(dayMs);
+    const restarted = await open();
+    await world.run({ forMs: minutes * minuteMs });
+    expect(restarted.finalTimeMs()).toBe(runtime.now() - dayMs + aheadMs);
+    runtime.stepWall(-dayMs);
+    expect(restarted.runtime.now()).toBe(runtime.now() + aheadMs);
+    await restarted.close();
+  });
+
+  it('remembers its downtime for the customers that sleep', async () => {
+    const { world, runtime, clock, open, startMs } = await setUp();
+    await clock.close();
+    runtime.stepWall(dayMs);
+    const restarted = await open();
+    expect(restarted.gaps()).toEqual([{ fromMs: startMs, toMs: startMs + dayMs, step: 'start' }]);
+    await world.run({ forMs: 11 * minuteMs });
+    await restarted.close();
+    expect((await open()).gaps()).toEqual([{ fromMs: startMs, toMs: startMs + dayMs }]);
   });
 
   it('keeps its mark fresh without a graceful stop', async () => {

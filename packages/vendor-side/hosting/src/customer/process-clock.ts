@@ -1,10 +1,18 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app/internal';
+import {
+  acceptClock,
+  afterReset,
+  afterStamp,
+  type ClockDecision,
+  clockAtStart,
+  decideClock,
+  type TimeGap,
+} from '@lic/server-app/internal';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
+import { asFinal, gapsSchema, gapsUntil, lengthOf, provisionalGaps, withGap } from './time-gaps.ts';
 
 type MarkStorage = Pick<HostingStorage, 'read' | 'write' | 'lossNoticedAtMs' | 'sharing'>;
 
@@ -19,19 +27,18 @@ const markSchema = z.object({
   licenseTimeMs: z.number().min(0),
   /** The storage's last loss, and the mark that the process found when it noticed that loss. */
   loss: z.object({ noticedAtMs: z.number(), markMs: z.number() }).optional(),
+  gaps: gapsSchema.optional(),
 });
 type Mark = z.infer<typeof markSchema>;
 /** How often the mark is stored, ms. This is far below the step that rule T2 takes for a leap. */
 const markEveryMs = 60_000;
-/** A restore explains a step of the clock up to this size. A larger one is more likely a new machine's wrong clock. */
-const backupAgeMsMax = 31 * dayMs;
 
 /**
  * The license time of a hosting process. It applies guarantee T2 No leaps once for all customers, against a mark in the
  * storage: the log of a customer that has slept for days can't tell those days from a leap of the clock.
  */
 export class ProcessClock {
-  /** The machine's runtime, but its `now` is license time, which never runs back. */
+  /** The machine's runtime, but its `now` is license time, which runs back only to undo a step. */
   readonly runtime: Runtime;
   /**
    * The mark at the start that noticed the storage's last loss; 0 if there was none. The storage dates a loss by the
@@ -40,10 +47,13 @@ export class ProcessClock {
   readonly markAtLossMs: number;
   readonly #storage: MarkStorage;
   readonly #options: ProcessClockOptions;
-  /** The license time at the start. */
+  /** The license time at the start, or after it was last set back. */
   #markMs: number;
+  #gaps: readonly TimeGap[];
+  /** License time at the last decision. */
+  #last: { readonly ms: number; readonly monotonicMs: number };
   #state = clockAtStart;
-  #isLeapLogged = false;
+  #warning: string | undefined;
   #timer: Timer | undefined;
   readonly #writes = new SerialQueue();
 
@@ -51,7 +61,9 @@ export class ProcessClock {
     const { runtime } = options;
     this.#storage = storage;
     this.#options = options;
-    this.#markMs = startTimeMs(mark, storage.lossNoticedAtMs, runtime.now());
+    this.#markMs = mark?.licenseTimeMs ?? runtime.now();
+    this.#gaps = mark?.gaps ?? [];
+    this.#last = { ms: this.#markMs, monotonicMs: runtime.monotonic() };
     this.markAtLossMs =
       mark?.loss?.noticedAtMs === storage.lossNoticedAtMs ? mark.loss.markMs : (mark?.licenseTimeMs ?? 0);
     this.runtime = withNow(runtime, () => this.#decide().stampMs);
@@ -70,10 +82,30 @@ export class ProcessClock {
     return this.#decide().pendingLeapMs;
   }
 
+  /** How far the machine's clock is behind license time, if that is more than 60 s; else null. */
+  get behindMs(): number | null {
+    return this.#decide().behindMs;
+  }
+
+  /** The process's downtimes and the steps of its clock, for the customers that have slept through them. */
+  gaps(): readonly TimeGap[] {
+    const { stampMs } = this.#decide();
+    const provisional = provisionalGaps(this.#gaps, stampMs);
+    return this.#gaps.map((gap) => (provisional.includes(gap) ? gap : asFinal(gap)));
+  }
+
+  /** License time without the steps that are still provisional. Whatever can't be undone goes by this time. */
+  finalTimeMs(): number {
+    const { stampMs } = this.#decide();
+    return provisionalGaps(this.#gaps, stampMs).reduce((ms, gap) => ms - lengthOf(gap), stampMs);
+  }
+
   /** An operator accepts the leap. Resolves once that is stored. */
   accept(): Promise<void> {
     this.#decide();
     this.#state = acceptClock(this.#state, this.#options.runtime.monotonic());
+    this.#gaps = this.#gaps.map(asFinal);
+    this.#decide('accepted');
     return this.#store();
   }
 
@@ -82,8 +114,7 @@ export class ProcessClock {
    * a later time keeps that time until it is corrected too. Resolves once the mark is stored.
    */
   reset(): Promise<void> {
-    this.#markMs = this.#options.runtime.now();
-    this.#state = clockAtStart;
+    this.#setBack(this.#options.runtime.now());
     return this.#store();
   }
 
@@ -93,26 +124,42 @@ export class ProcessClock {
     await this.#storeOrWarn();
   }
 
-  #decide(): ClockDecision {
-    const { runtime } = this.#options;
-    const decision = decideClock(this.#state, {
-      monotonicMs: runtime.monotonic(),
-      clocksMs: [runtime.now()],
-      members: 1,
-      licenseTimeMs: this.#markMs,
-    });
-    this.#state = decision.state;
-    return decision;
+  #decide(reason?: 'accepted'): ClockDecision {
+    const { runtime, logger } = this.#options;
+    const monotonicMs = runtime.monotonic();
+    const nowMs = runtime.now();
+    const step = reason ?? (this.#state.start === 'over' ? 'agreed' : 'start');
+    const readings = { monotonicMs, clocksMs: [nowMs], members: 1, licenseTimeMs: this.#markMs, canUndo: true };
+    const decision = decideClock(this.#state, readings);
+    const { stampMs, behindMs } = decision;
+    this.#state = afterStamp(decision, monotonicMs);
+    const fromMs = this.#last.ms + monotonicMs - this.#last.monotonicMs;
+    this.#gaps = withGap(this.#gaps, { fromMs, toMs: stampMs, step });
+    this.#last = { ms: stampMs, monotonicMs };
+    if (behindMs === null) return decision;
+
+    const undoableMs = provisionalGaps(this.#gaps, stampMs).reduce((sum, gap) => sum + lengthOf(gap), 0);
+    if (undoableMs === 0) return decision;
+    logger.warn('the clock has returned, so the step of license time is undone', { behindMs });
+    this.#setBack(Math.max(nowMs, stampMs - undoableMs));
+    void this.#storeOrWarn();
+    return this.#decide();
+  }
+
+  #setBack(toMs: number): void {
+    this.#markMs = toMs;
+    this.#state = afterReset(this.#state);
+    this.#gaps = gapsUntil(this.#gaps, Math.floor(toMs));
+    this.#last = { ms: toMs, monotonicMs: this.#options.runtime.monotonic() };
   }
 
   #keepMark(): Promise<void> {
     const { runtime, logger } = this.#options;
-    const leapMs = this.pendingLeapMs;
-    if (leapMs !== null && !this.#isLeapLogged)
-      logger.warn('license time would jump forward; waiting until the clock has been stable for ten minutes', {
-        leapMs,
-      });
-    this.#isLeapLogged = leapMs !== null;
+    const decision = this.#decide();
+    const { pendingLeapMs: leapMs, behindMs } = decision;
+    const warning = warningOf(decision);
+    if (warning !== undefined && warning !== this.#warning) logger.warn(warning, { leapMs, behindMs });
+    this.#warning = warning;
     this.#timer = runtime.setTimer(markEveryMs, () => void this.#keepMark(), { keepAlive: false });
     return this.#storeOrWarn();
   }
@@ -128,17 +175,17 @@ export class ProcessClock {
 
   #store(): Promise<void> {
     const loss = { noticedAtMs: this.#storage.lossNoticedAtMs, markMs: this.markAtLossMs };
-    const write = () => writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now(), loss });
+    const write = () =>
+      writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now(), loss, gaps: this.#gaps });
     return this.#writes.run(write);
   }
 }
 
-/** The license time at a start. A restored mark is as old as its backup, so the time since then is no leap. */
-function startTimeMs(mark: Mark | undefined, lossNoticedAtMs: number, nowMs: number): number {
-  if (mark === undefined) return nowMs;
-  const isRestored = mark.loss !== undefined && mark.loss.noticedAtMs !== lossNoticedAtMs;
-  const isAgePlausible = nowMs - mark.licenseTimeMs <= backupAgeMsMax;
-  return isRestored && isAgePlausible ? Math.max(nowMs, mark.licenseTimeMs) : mark.licenseTimeMs;
+function warningOf({ pendingLeapMs, isRefused, behindMs }: ClockDecision): string | undefined {
+  if (isRefused) return 'the clock is more than 35 days ahead of license time; waiting for `lic hosting time accept`';
+  if (pendingLeapMs !== null)
+    return 'license time would jump forward; waiting until the clock has been stable for ten minutes';
+  return behindMs === null ? undefined : 'the clock is behind license time; see `lic hosting time`';
 }
 
 /** A runtime with another wall clock. */

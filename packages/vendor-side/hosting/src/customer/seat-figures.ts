@@ -42,6 +42,8 @@ export class SeatFigures {
   #day = 0;
   #storedIndex = 0;
   #index = 0;
+  /** How often license time was set back. */
+  #resets = 0;
   #hasChanged = false;
 
   constructor(parts: SeatFiguresParts) {
@@ -114,7 +116,11 @@ export class SeatFigures {
 
   #observe(): void {
     const ledger = this.#parts.ledger();
-    this.#passTo(Math.floor(ledger.summary().licenseTimeMs / dayMs));
+    const { licenseTimeMs, timeSteps } = ledger.summary();
+    const today = Math.floor(licenseTimeMs / dayMs);
+    if (timeSteps.resets !== this.#resets) this.#day = Math.min(this.#day, today);
+    this.#resets = timeSteps.resets;
+    this.#passTo(today);
     this.#seats = new Map();
     for (const { feature, count, inUse } of ledger.pools()) {
       const others = this.#seats.get(feature) ?? { licensed: 0, inUse: 0 };

@@ -85,7 +85,9 @@ export class SurplusWatch {
   /** Revokes the surplus grants of the pools whose day is over. A failure is logged, and the next call tries again. */
   async revokeOverdue(administer: HostControls['administer']): Promise<void> {
     const { runtime, logger, ledger } = this.#parts;
-    const overdue = this.list().filter(({ sinceMs }) => runtime.now() >= sinceMs + surplusMsMax);
+    // A provisional step ends no grant.
+    const nowMs = runtime.now() - (ledger().summary().timeSteps.provisional?.stepMs ?? 0);
+    const overdue = this.list().filter(({ sinceMs }) => nowMs >= sinceMs + surplusMsMax);
     for (const { feature, version, allowed } of overdue) {
       const grants = ledger().surplusGrants?.(feature, version).slice(-protocolLimits.grantsMax) ?? [];
       if (grants.length === 0) continue;

@@ -1,11 +1,12 @@
 import { labelSchema } from '@lic/core/internal';
 import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { clockRules } from '@lic/server-app/internal';
 import * as z from 'zod';
 import { requireRecovery } from '../customer/opening.ts';
 import type { ProcessClock } from '../customer/process-clock.ts';
-import { loggedTimeMs, setTimeBack } from '../customer/time-correction.ts';
-import type { Salvage } from '../storage/customer-log.ts';
+import type { CustomerLog, Salvage } from '../storage/customer-log.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { replayLog } from '../storage/replay-log.ts';
 import { recordName } from './customer-pulls.ts';
 import { hasMovedOut } from './customer-record.ts';
 import { markServed, wasServed } from './served-mark.ts';
@@ -179,11 +180,18 @@ async function reset(parts: MaintenanceParts, only: string | undefined) {
 
 async function setBackIfAhead({ customerOf, clock, storage }: MaintenanceParts, label: string): Promise<boolean> {
   if (!(await storage.customer(label).hasLog())) return false;
-  // A server that runs is stopped in any case, because it remembers the later time.
+  // Reading the log spares the other customers a start, which those whose sale has ended may be refused.
   const timeMs = await customerOf(label).whileStopped(({ log }) => loggedTimeMs(log));
-  if (timeMs <= clock.runtime.now()) return false;
-  // After a crash, only a start writes the rest of the usage record from the log.
-  await customerOf(label).withServer(async () => {});
-  await customerOf(label).whileStopped((stopped) => setTimeBack(stopped, clock.runtime.now()));
+  if (timeMs <= clock.runtime.now() + clockRules.toleranceMs) return false;
+  await customerOf(label).withServer((server) => server.administer({ verb: 'timeReset', yes: true }));
   return true;
+}
+
+async function loggedTimeMs(log: CustomerLog): Promise<number> {
+  const { contents, writer } = await log.open();
+  try {
+    return (await replayLog(contents)).summary().licenseTimeMs;
+  } finally {
+    await writer.close();
+  }
 }

@@ -21,6 +21,8 @@ export interface ServerRunnerParts {
   readonly version: string | undefined;
   /** When the process began, or last stopped any server that had sessions, in monotonic ms. */
   readonly silence: { sinceMs: number };
+  /** The process clock's `gaps`. */
+  readonly timeGaps?: CustomerServerOptions['timeGaps'];
   /** The process clock's `markAtLossMs`. */
   readonly markAtLossMs: number;
   readonly startServer: (options: CustomerServerOptions) => Promise<CustomerServer>;
@@ -194,6 +196,7 @@ export class ServerRunner {
       vendorKeys: sale.vendorKeys,
       license: sale.license.text,
       isFirstStart: start?.isConfirmed === true && start.lossNoticedAtMs === lossNoticedAtMs,
+      timeGaps: this.#parts.timeGaps,
       // A shared storage has dated the loss by a clock that is not this machine's.
       markAtLossMs: lossAgeMs === undefined ? this.#parts.markAtLossMs : runtime.now() - lossAgeMs,
       // In a shared storage, another process may have confirmed a heartbeat just before the takeover.

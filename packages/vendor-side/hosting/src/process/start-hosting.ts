@@ -104,9 +104,13 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   });
   const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.vendor.adopt());
   const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt });
+  // A provisional step deletes no file.
+  const finalRuntime = withNow(runtime, () => clock.finalTimeMs());
   const keepDays = options.usageKeepDays;
   const retention =
-    keepDays === undefined ? undefined : new UsageRetention({ runtime, logger, counts, storage, keepDays });
+    keepDays === undefined
+      ? undefined
+      : new UsageRetention({ runtime: finalRuntime, logger, counts, storage, keepDays });
   const dailyUsage = { baseBytes: options.usageDailyBytes, onSlowed: () => void counts.slowedRequests++ };
   let stopped: Promise<void> | undefined;
 
@@ -116,6 +120,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       new HostedCustomer(label, {
         ...parts,
         markAtLossMs: clock.markAtLossMs,
+        timeGaps: () => clock.gaps(),
         startServer: (serverOptions) => startServer(label, serverOptions),
       });
     customers.set(label, customer);
@@ -172,7 +177,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     if (probed === 'failed') problems.push('storage');
     if (probed === 'full') problems.push('storageFull');
     if (office.isFailing) problems.push('office');
-    if (clock.pendingLeapMs) problems.push('clock');
+    if (clock.pendingLeapMs !== null || clock.behindMs !== null) problems.push('clock');
     return { ok, problems };
   }
 
