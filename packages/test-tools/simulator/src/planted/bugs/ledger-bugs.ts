@@ -159,7 +159,7 @@ export const ledgerBugs: readonly PlantedBug[] = [
       },
       {
         file: 'packages/server-app/src/cluster/clock/license-time.ts',
-        find: 'Math.max(wantedMs, licenseTimeMs, state.stamp?.ms ?? 0)',
+        find: 'Math.max(wantedMs, licenseTimeMs, previousMs)',
         replace: 'wantedMs',
       },
     ],

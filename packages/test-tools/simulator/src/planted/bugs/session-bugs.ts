@@ -215,8 +215,8 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: 'packages/server-app/src/cluster/clock/license-time.ts',
-        find: 'const isPending = leapMs > clockRules.leapMs;',
-        replace: 'const isPending = leapMs > 10_000 * clockRules.leapMs;',
+        find: 'const isPending = leapMs > clockRules.leapMs &&',
+        replace: 'const isPending = leapMs > 10_000 * clockRules.leapMs &&',
       },
     ],
   },
