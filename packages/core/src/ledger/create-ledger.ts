@@ -82,8 +82,8 @@ export interface LedgerOptions {
    */
   readonly versions?: LedgerVersionRange;
   /**
-   * Sets the license time of a restored snapshot back to at most this. Only for a license without servers, whose one
-   * clock may have been wrong: a replicated ledger's time never runs back (I7).
+   * Sets the license time of a restored snapshot back to at most this. Only for a license without servers, whose store
+   * stays at an early ledger version because older products share it. Servers use `resetTime` (I7).
    */
   readonly restoredTimeMsMax?: number;
   /**
@@ -312,7 +312,7 @@ function viewPools(state: LedgerState, nowMs = 0): IterableIterator<PoolView> {
   return map([...state.licensed, ...removed], (pool) => {
     const timeMs = Math.max(state.timeMs, nowMs);
     return Object.assign(
-      viewPool(pool, timeMs),
+      viewPool(state, pool, timeMs),
       viewUnits(state, pool, timeMs),
       viewReturns(state, pool, timeMs),
       viewReserved(state, pool),

@@ -3,7 +3,7 @@ import type { License } from '../license/license.ts';
 import type { Asker, PolicyDocument } from '../policy/document.ts';
 import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
-import type { InstallCommand, LedgerCommand, LedgerSettings, ResetTimeCommand } from './commands/commands.ts';
+import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
 import type { Denial } from './contract/denial.ts';
 import type { DenialCode } from './contract/denial-codes.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
@@ -31,6 +31,7 @@ import type { Forecast, SupposedCheckout } from './queries/forecast.ts';
 import type { PolicyExplanation } from './queries/policy-explanation.ts';
 import type { PolicyPreview } from './queries/policy-report.ts';
 import type { DeniedAttempt } from './queries/shown-denial.ts';
+import type { ResetRequest } from './terms/reset-plan.ts';
 
 /**
  * The replicated state of a triad: pure and deterministic, with views for the server that hosts it. Views reflect the
@@ -44,7 +45,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
    */
   replyWithoutEffect(command: LedgerCommand): LedgerReply | undefined;
   /** What `resetTime` would do as of the last command. Null if it would be rejected. O(borrows that steps ended). */
-  previewTimeReset(request: Pick<ResetTimeCommand, 'toMs' | 'isUndo' | 'isHosted'>): TimeResetPreview | null;
+  previewTimeReset(request: ResetRequest): TimeResetPreview | null;
   /** The head of the usage record. */
   usage(): UsageHead;
   /**

@@ -1,7 +1,7 @@
 import type { ActCommand, AdminCommand } from '../commands/commands.ts';
 import type { ActionFields } from '../contract/action-fields.ts';
 import { mayActAs } from '../contract/admin-roles.ts';
-import { actionFieldsVersion } from '../contract/ledger-versions.ts';
+import { actionFieldsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
@@ -42,6 +42,11 @@ export function applyAdmin(state: AdminState, { name, right }: AdminCommand): Le
   } else administrators.delete(name);
   state.events.push({ kind: 'administrator', name, ...right });
   return ok;
+}
+
+/** Notes when the expiry of a role was set, so that a reset of license time can correct it. */
+export function noteExpiry(state: LedgerState, key: string): void {
+  if (state.version >= timeStepsVersion) state.roleSinceMs.set(key, state.timeMs);
 }
 
 /**

@@ -12,7 +12,7 @@ import { ok, rejected } from '../contract/replies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { advanceTime } from '../terms/license-time.ts';
 import { finalizeSteps, followClock } from '../terms/time-steps.ts';
-import { applyAct, applyAdmin } from './administrator-commands.ts';
+import { applyAct, applyAdmin, noteExpiry } from './administrator-commands.ts';
 import { applyDisconnect, applyReclaim, applyRevoke, applySettle } from './ending-commands.ts';
 import { applyInitialize, applyInstall } from './license-commands.ts';
 import { applyMembers } from './members-command.ts';
@@ -111,8 +111,11 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyDrain(state, command);
     case 'raiseVersion':
       return applyRaiseVersion(state, command);
-    case 'admin':
-      return applyAdmin(state, command);
+    case 'admin': {
+      const reply = applyAdmin(state, command);
+      if (reply.kind === 'ok' && command.right?.untilMs !== undefined) noteExpiry(state, command.right.key);
+      return reply;
+    }
     case 'act':
       return applyAct(state, command);
     case 'userAdd':

@@ -3,6 +3,7 @@ import type { LedgerCommand, PolicyCommand } from '../commands/commands.ts';
 import { foldedNamesVersion } from '../contract/ledger-versions.ts';
 import { policyUnder } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
+import { kinds } from '../state/record-kinds.ts';
 
 /** The records that a command can visit in a small part of a round. */
 export const quickRecordsMax = 2_000;
@@ -20,6 +21,8 @@ function recordsVisited(state: LedgerState, command: LedgerCommand): number {
       return state.licensed.length + state.queuedCheckouts.size + regrouped(state);
     case 'members':
       return state.licensed.length + state.queuedCheckouts.size + state.grants.size + state.borrows.size;
+    case 'resetTime':
+      return Object.values(kinds).reduce<number>((sum, kind) => sum + state.table(kind).size, 0);
     case 'revoke':
     case 'settle':
       return command.grants.length;

@@ -1,6 +1,7 @@
 import { makeEnding } from '../checkout/grants.ts';
 import { denyEndedKeys } from '../checkout/queued-keys.ts';
 import type { UserAddCommand, UserRemoveCommand, UserRequireCommand } from '../commands/commands.ts';
+import { timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { grantsOf } from '../sessions/sessions.ts';
@@ -22,7 +23,9 @@ export function applyUserAdd(state: LedgerState, command: UserAddCommand): Ledge
     // A name keeps its spelling, which its sessions and named seats have.
     const name = before?.name ?? given;
     const isJob = command.isJob ?? before?.isJob ?? false;
-    table.set({ name, key, isJob, untilMs: command.untilMs, status: 'current' });
+    const { untilMs } = command;
+    const sinceMs = untilMs === undefined || state.version < timeStepsVersion ? undefined : state.timeMs;
+    table.set({ name, key, isJob, untilMs, sinceMs, status: 'current' });
     state.events.push({ kind: 'personalKey', change: before === undefined ? 'added' : 'replaced', name, key });
   }
   denyEndedKeys(state);

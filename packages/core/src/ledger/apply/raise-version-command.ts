@@ -13,6 +13,8 @@ import {
 } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
+import { closeMeters } from '../meters/past-meters.ts';
+import { meterEarlierChanges } from '../pools/seat-changes.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { singleWait } from '../terms/begin-wait.ts';
 import { noteSuperseded } from '../terms/superseded-licenses.ts';
@@ -38,6 +40,8 @@ const upgradeSteps: readonly UpgradeStep[] = [
   { version: supersededVersion, run: noteSuperseded },
   { version: termsVersion, run: beginUsageRecord },
   { version: timeStepsVersion, run: beginSteps },
+  { version: timeStepsVersion, run: meterEarlierChanges },
+  { version: timeStepsVersion, run: closeMeters },
   { version: foldedNamesVersion, run: applyDefaultCase },
 ];
 

@@ -4,7 +4,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { SignIn } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { recordedFields, senderBy } from './administrator-commands.ts';
+import { noteExpiry, recordedFields, senderBy } from './administrator-commands.ts';
 
 /** Registers a sign-in, and records it as an action of the person. */
 export function applySignIn(state: LedgerState, command: SignInCommand): LedgerReply {
@@ -19,6 +19,7 @@ export function applySignIn(state: LedgerState, command: SignInCommand): LedgerR
   else if (signIns.size >= ledgerLimits.signInsMax)
     return rejected('TOO_MANY_SIGN_INS', `There are ${signIns.size} sign-ins, which is the limit. Use a secret.`);
   signIns.set(key, { key, name, subject, role, untilMs });
+  noteExpiry(state, key);
   usedTokens.set(token, command.tokenUntilMs);
   if (usedTokens.size > ledgerLimits.usedTokensMax) usedTokens.delete(usedTokens.keys().next().value!);
   const until = instant(untilMs);
@@ -58,7 +59,7 @@ export function isEndedBy(command: SignOutCommand, { key, name }: Pick<SignIn, '
 }
 
 /** Deletes expired sign-ins and tokens to keep the state small. Readers check the expiry themselves. */
-function forgetExpired({ signIns, usedTokens, timeMs }: LedgerState): void {
+function forgetExpired({ signIns, usedTokens, finalTimeMs: timeMs }: LedgerState): void {
   for (const { key, untilMs } of signIns.values()) if (untilMs <= timeMs) signIns.delete(key);
   for (const [token, untilMs] of usedTokens) if (untilMs <= timeMs) usedTokens.delete(token);
 }

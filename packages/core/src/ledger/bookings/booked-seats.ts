@@ -2,6 +2,7 @@ import { evaluatePolicy } from '../policy/access.ts';
 import { seatsAllowed } from '../policy/max-rules.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import { isFloating, roomIn } from '../pools/free-seats.ts';
+import { isSpared } from '../pools/spared-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewGrant } from '../state/record-views.ts';
 import type { Grant, Pool } from '../state/records.ts';
@@ -57,7 +58,9 @@ function allowedFor(state: LedgerState, booking: Grant): number {
  */
 export function trimBookings(state: LedgerState): void {
   const bookings = [...state.bookings.values()].flatMap(({ grants }) => grants);
-  const excess = bookings.filter(({ pool }) => pool.isUsable && roomIn(pool) < 0).sort((a, b) => b.serial - a.serial);
+  const excess = bookings
+    .filter(({ pool }) => pool.isUsable && roomIn(pool) < 0 && !isSpared(state, pool))
+    .sort((a, b) => b.serial - a.serial);
   for (const booking of excess)
     changeBooking(state, booking, -Math.max(0, Math.min(booking.count, -roomIn(booking.pool))));
 }

@@ -2,7 +2,7 @@ import { periodEndMs, periodStartMs } from '../../license/period.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { rejected } from '../contract/replies.ts';
 import type { PoolView } from '../contract/views.ts';
-import { addToMeter, type MeterId, readMeters } from '../meters/meters.ts';
+import { addToMeter, type MeterId, readMeters } from '../pools/meter-records.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { ReturnLimit } from '../state/pool-terms.ts';
 import { viewBorrow } from '../state/record-views.ts';
@@ -24,6 +24,11 @@ export function countReturn(state: LedgerState, borrow: Borrow): LedgerReply | u
   return undefined;
 }
 
+/** Whether a return is free of the license's limit only because license time has reached the borrow's expiry. */
+export function isExpiredReturn({ timeMs }: LedgerState, { pool, returnLimit, untilMs }: Borrow): boolean {
+  return (pool.returnLimit ?? returnLimit) !== undefined && timeMs >= untilMs;
+}
+
 /** The part of a pool's view that shows its limit on early returns. */
 export function viewReturns(state: LedgerState, pool: Pool, timeMs: number): Pick<PoolView, 'earlyReturns'> {
   const { returnLimit: limit } = pool;
@@ -36,9 +41,7 @@ function seatsLeft(state: LedgerState, pool: Pool, limit: ReturnLimit): number {
   return Math.max(0, limit.seatsMax - readMeters(state, pool, meterIdOf(state, pool, limit)));
 }
 
-/**
- * The id of the meter for a pool's early returns. No feature name has a slash, so it never collides with another meter.
- */
+/** The id of the meter for a pool's early returns. */
 function meterIdOf({ timeMs }: LedgerState, { featureName, version }: Pool, { per }: ReturnLimit): MeterId {
   return { featureName: `${featureName}/returns`, version, per, startMs: periodStartMs(per, timeMs) };
 }

@@ -1,4 +1,4 @@
-import { compareParsed, readVersion } from '../../license/feature-versions.ts';
+import { compareParsed, readVersion, type Version } from '../../license/feature-versions.ts';
 import { trimBookings } from '../bookings/booked-seats.ts';
 import type { AcceptBorrowCommand } from '../commands/commands.ts';
 import { movedSeatsVersion } from '../contract/ledger-versions.ts';
@@ -17,11 +17,15 @@ export function applyAcceptBorrow(state: LedgerState, command: AcceptBorrowComma
   if ('kind' in decision) return decision;
   const { borrow: id, user, host, count, sinceMs, untilMs } = command;
   const nothingElse = { project: '', product: '', display: '', address: '' };
-  const granted = readVersion(command.version)!;
-  // The token does not name the version of a suite or token pool.
-  const pool = decision.covered === undefined ? granted : decision.pool.version;
-  const origin = granted.key === versionOf(decision).key ? undefined : { pool, granted };
-  takeBorrow(state, decision, { id, user, host, ...nothingElse, count, sinceMs, untilMs, origin });
+  takeByToken(state, decision, readVersion(command.version)!, {
+    id,
+    user,
+    host,
+    ...nothingElse,
+    count,
+    sinceMs,
+    untilMs,
+  });
   trimBookings(state);
   return ok;
 }
@@ -33,16 +37,42 @@ export function decideLostBorrow(state: LedgerState, command: AcceptBorrowComman
   if (known !== undefined)
     return known.user === user && known.host === host ? ok : rejected('BORROW_ID_IN_USE', idInUse);
   if (state.endedById.get(id) !== undefined) return rejected('BORROW_RETURNED', givenBack);
-  if (untilMs + marginMs(state) <= state.timeMs) return ok;
+  if (untilMs + marginMs(state) <= state.finalTimeMs) return ok;
   if (state.recoveredAtMs === 0)
     return rejected(
       'BORROW_NOT_LOST',
       'The borrow is unknown, and the servers have lost no data, so it was returned. Borrow again.',
     );
   const version = readVersion(command.version);
-  const sources = state.features.get(command.feature)?.sources ?? [];
-  const serving = sources.filter((one) => version !== undefined && compareParsed(versionOf(one), version) >= 0);
-  const higher = state.version < movedSeatsVersion ? undefined : serving.find(({ pool }) => pool.isUsable);
-  const source = serving.find((one) => versionOf(one).key === version?.key) ?? higher;
+  const source = version && sourceOfToken(state, command.feature, version);
   return source ?? rejected('UNKNOWN_FEATURE', `"${command.feature}" ${command.version} is not licensed any more.`);
+}
+
+/** The source for the feature and version that the token of a borrow names, preferably a pool with `poolName`. */
+export function sourceOfToken(
+  state: LedgerState,
+  feature: string,
+  version: Version,
+  poolName?: string,
+): Source | undefined {
+  const sources = (state.features.get(feature)?.sources ?? []).filter(
+    (one) => compareParsed(versionOf(one), version) >= 0,
+  );
+  const preferred = sources.filter(({ pool }) => pool.featureName === poolName);
+  const serving = preferred.length > 0 ? preferred : sources;
+  const higher = state.version < movedSeatsVersion ? undefined : serving.find(({ pool }) => pool.isUsable);
+  return serving.find((one) => versionOf(one).key === version.key) ?? higher;
+}
+
+/** Adds a borrow whose token names the version `granted`, whether seats are free or not. */
+export function takeByToken(
+  state: LedgerState,
+  source: Source,
+  granted: Version,
+  borrow: Omit<Parameters<typeof takeBorrow>[2], 'origin'>,
+): void {
+  // The token does not name the version of a suite or token pool.
+  const pool = source.covered === undefined ? granted : source.pool.version;
+  const origin = granted.key === versionOf(source).key ? undefined : { pool, granted };
+  takeBorrow(state, source, { ...borrow, origin });
 }

@@ -4,7 +4,8 @@ import { refundUnits } from '../meters/consume-request.ts';
 import { rememberEnd } from '../sessions/ended-sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { borrowBy, endBorrow } from './borrow-records.ts';
-import { countReturn } from './early-returns.ts';
+import { countReturn, isExpiredReturn } from './early-returns.ts';
+import { noteLapse, returnLapsed } from './lapsed-borrows.ts';
 
 /** Matches a client-generated id, as opposed to the short ids in reports (`b12`). */
 const ownId = /^[A-Za-z0-9_-]{22}$/;
@@ -17,6 +18,12 @@ export function applyReturn(state: LedgerState, command: ReturnCommand): LedgerR
   const borrow = borrowBy(state, command.borrow);
   const refusal = borrow && countReturn(state, borrow);
   if (refusal !== undefined) return refusal;
+  if (borrow !== undefined && isExpiredReturn(state, borrow)) {
+    // The return is early if license time is ahead. The borrow ends with the provisional step, or counts after a reset.
+    if (state.finalTimeMs < borrow.untilMs) return ok;
+    noteLapse(state, borrow);
+  }
+  returnLapsed(state, borrow?.id ?? command.borrow);
   if (borrow !== undefined) endBorrow(state, borrow, 'returned');
   else refundUnits(state, command.borrow);
   const id = borrow?.id ?? command.borrow;
@@ -30,5 +37,6 @@ export function applyReturn(state: LedgerState, command: ReturnCommand): LedgerR
  */
 export function isReturned(state: LedgerState, id: string): boolean {
   if (borrowBy(state, id) !== undefined || state.consumptionsById.get(id) !== undefined) return false;
+  if (state.lapsedById.get(id)?.isReturnLimited === false) return false;
   return !ownId.test(id) || state.endedById.get(id) !== undefined;
 }

@@ -109,7 +109,7 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   awaitKeyExpiry(state, entry);
 }
 
-function awaitKeyExpiry(state: LedgerState, entry: QueuedCheckout): void {
+export function awaitKeyExpiry(state: LedgerState, entry: QueuedCheckout): void {
   const untilMs = entry.personalKey === undefined ? undefined : state.personalKeys.get(entry.personalKey)?.untilMs;
   if (untilMs === undefined) return;
   entry.keyExpiry = { untilMs, serial: entry.serial, heapIndex: -1 };

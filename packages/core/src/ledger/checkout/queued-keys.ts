@@ -16,8 +16,12 @@ export function denyEndedKeys(state: LedgerState): void {
 
 /** Denies the queued checkouts whose key has expired. */
 export function denyExpiredKeys(state: LedgerState): void {
-  const { keyExpiries, timeMs } = state;
-  for (let due = keyExpiries.first(); due !== undefined && due.untilMs <= timeMs; due = keyExpiries.first()) {
+  const { keyExpiries } = state;
+  for (
+    let due = keyExpiries.first();
+    due !== undefined && state.isDue(due.untilMs, due.serial);
+    due = keyExpiries.first()
+  ) {
     const entry = state.queuedCheckouts.get(due.serial)!;
     forgetKeyExpiry(state, entry);
     denyIfEnded(state, entry);

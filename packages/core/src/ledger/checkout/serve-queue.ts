@@ -44,7 +44,7 @@ export function assignableIn(
   const kept = new Set<Pool>();
   for (const entry of queue.checkouts) {
     state.visits++;
-    if (entry.untilMs <= state.timeMs || !isBound(entry.session.id)) continue;
+    if (state.isDue(entry.untilMs, entry.serial) || !isBound(entry.session.id)) continue;
     if (isJoint(entry)) {
       const pool = jointlyAssignable(state, entry, isBound);
       if (pool !== undefined) return { entry, pool };
@@ -115,7 +115,7 @@ function seatsForAll(state: LedgerState, entries: readonly QueuedCheckout[], poo
 /** Gives a freed seat to the queue entry that the leader chose, if it still fits. */
 export function applyAssign(state: LedgerState, command: AssignCommand): LedgerReply {
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
-  if (entry === undefined || entry.untilMs <= state.timeMs)
+  if (entry === undefined || state.isDue(entry.untilMs, entry.serial))
     return rejected('UNKNOWN_ENTRY', `The queue place ${command.entry} has ended meanwhile.`);
   if (isClosed(state, entry.feature.name))
     return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');

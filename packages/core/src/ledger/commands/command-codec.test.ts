@@ -80,6 +80,8 @@ describe('garbage in the log', () => {
       'revoke',
       'drain',
       'acceptTime',
+      'clock',
+      'resetTime',
       'raiseVersion',
       'borrow',
       'return',
@@ -108,6 +110,8 @@ describe('garbage in the log', () => {
       'version',
       'count',
       'waitMs',
+      'ranMs',
+      'toMs',
       'grant',
       'grants',
     ];

@@ -131,6 +131,10 @@ export const ledgerLimits = {
   clockToleranceMs: 60_000,
   /** Steps of license time that are remembered. The shortest is forgotten first, and counts with an earlier one. */
   timeStepsMax: 64,
+  /** Borrows that expired after a step, and are remembered for a reset. The one that ends first is forgotten first. */
+  lapsedBorrowsMax: 100_000,
+  /** Meters of past periods that are kept for a reset. The oldest is deleted first. */
+  pastMetersMax: 100_000,
   /** The maximum lease extension under peak load. */
   leaseExtensionMsMax: 600_000,
 } as const;

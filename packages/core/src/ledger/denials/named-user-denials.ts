@@ -2,7 +2,8 @@ import type { Denial } from '../contract/denial.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { Claim } from '../pools/claims.ts';
 import { chooseSeat, type NoSeat } from '../pools/named-seat-assignment.ts';
-import { changesIn, isNamed, type NamedPool, nextChangesMs, seatOf, useOf } from '../pools/named-users.ts';
+import { isNamed, type NamedPool, nextChangesMs, seatOf, useOf } from '../pools/named-users.ts';
+import { changesIn } from '../pools/seat-changes.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Source } from '../state/records.ts';
 import { deny, type SeatRequest, seatFacts } from './deny.ts';
@@ -61,7 +62,7 @@ export function noSeatText(state: LedgerState, pool: NamedPool, user: string, wh
     case 'leaving':
       return `A seat of ${nameOf(pool)} is ${user}'s once who had it before has stopped.`;
     case 'changesUsed': {
-      const used = changesIn(pool, names.terms.per, state.timeMs);
+      const used = changesIn(state, pool);
       const from = new Date(nextChangesMs(pool, state.timeMs)).toISOString();
       return `A seat of ${nameOf(pool)} is free, but ${used} of ${names.terms.changesMax} changes of this ${names.terms.per} are used: it can go to another user from ${from} on.`;
     }

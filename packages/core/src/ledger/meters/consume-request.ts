@@ -3,7 +3,7 @@ import { compareParsed } from '../../license/feature-versions.ts';
 import type { ConsumeCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { RecordedRequest } from '../contract/events.ts';
-import { recordedRequestsVersion } from '../contract/ledger-versions.ts';
+import { recordedRequestsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { refused } from '../contract/replies.ts';
@@ -87,10 +87,10 @@ export function refundUnits(state: LedgerState, id: string): void {
   const consumption = state.consumptionsById.get(id);
   if (consumption === undefined) return;
   const meter = state.meters.get(consumption.meter);
-  if (meter !== undefined) {
+  if (meter !== undefined && (state.version < timeStepsVersion || state.finalTimeMs < meter.endMs)) {
     const { feature, version, count, by } = JSON.parse(consumption.text) as StoredConsumption;
     state.touch(meter);
-    meter.used -= count;
+    meter.used = Math.max(0, meter.used - count);
     state.events.push({
       kind: 'unconsumed',
       feature,

@@ -5,7 +5,6 @@ import type { NamedSeat, Pool, Source } from '../state/records.ts';
 import type { Claim, Part } from './claims.ts';
 import { userInKey, userKey } from './holders.ts';
 import {
-  changesIn,
   isNamed,
   linkNamedSeat,
   type NamedPool,
@@ -16,6 +15,7 @@ import {
   seatOf,
   useOf,
 } from './named-users.ts';
+import { changesIn, meterChanges } from './seat-changes.ts';
 
 /**
  * The first source in which the claim's user has a seat that is usable now. It takes nothing from others, so queue,
@@ -100,7 +100,7 @@ export function chooseSeat(state: LedgerState, pool: NamedPool, user: string, gi
   const spares = [...names.spare.walk()];
   const spare = spares.find((one) => !isLeaving(state, one));
   if (spare !== undefined) return { seat: spare, isChange: false };
-  const mayChange = changesIn(pool, names.terms.per, state.timeMs) < names.terms.changesMax;
+  const mayChange = changesIn(state, pool) < names.terms.changesMax;
   const seat = mayChange ? (given ?? firstVacated(state, pool)) : undefined;
   if (seat !== undefined) return { seat, isChange: true };
   if (spares.length > 0) return { seat: spares[0], isChange: false };
@@ -139,13 +139,13 @@ function addSeat(state: LedgerState, pool: NamedPool, user: string): NamedSeat {
 /** The seat may be the one that stores the period's count of changes, so it gets that count as it is. */
 function takeSpare(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: string): void {
   seat.user = user;
-  seat.change = changesIn(pool, pool.names.terms.per, state.timeMs);
+  seat.change = changesIn(state, pool);
   seat.sinceMs = state.timeMs;
   reindexNamedSeats(pool);
 }
 
 function changeUser(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: string): void {
-  const { byUser, terms, leaving } = pool.names;
+  const { byUser, leaving } = pool.names;
   const use = useOf(pool, seat.user);
   // After a merge of spellings, another seat may wait for the same share.
   const mayBeAwaitedTwice = state.version >= foldedNamesVersion && state.shares.get(seat.leaving) !== undefined;
@@ -158,7 +158,8 @@ function changeUser(state: LedgerState, pool: NamedPool, seat: NamedSeat, user: 
   byUser.delete(userKey(pool, seat.user));
   byUser.set(userKey(pool, user), seat);
   seat.user = user;
-  seat.change = changesIn(pool, terms.per, state.timeMs) + 1;
+  seat.change = changesIn(state, pool) + 1;
+  meterChanges(state, pool, 1);
   seat.sinceMs = state.timeMs;
   noteChange(seat);
   if (mayBeAwaitedTwice) reindexNamedSeats(pool);

@@ -1,4 +1,4 @@
-import { type Period, periodEndMs, periodStartMs } from '../../license/period.ts';
+import { periodEndMs } from '../../license/period.ts';
 import { RecordTable } from '../collections/record-table.ts';
 import type { NamedTerms } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
@@ -69,11 +69,6 @@ export function seatOf(pool: Pool, user: string): NamedSeat | undefined {
 /** The number of assigned seats. */
 export function namedCount({ names }: Pool): number {
   return names.seats.size - names.freed.size;
-}
-
-/** The number of changes in the current period. The period follows from license time, without a command. */
-export function changesIn({ names }: Pool, per: Period, timeMs: number): number {
-  return names.changedMs >= periodStartMs(per, timeMs) ? names.changes : 0;
 }
 
 /** The license time at which the count of changes resets. */

@@ -1,10 +1,12 @@
 import type { PoolOrigin, PoolView } from '../contract/views.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
 import type { PoolPart } from '../state/pool-terms.ts';
 import type { Pool } from '../state/records.ts';
 import { freeSeats } from './free-seats.ts';
-import { changesIn, isNamed, type NamedPool, namedCount, nextChangesMs } from './named-users.ts';
+import { isNamed, type NamedPool, namedCount, nextChangesMs } from './named-users.ts';
+import { changesIn } from './seat-changes.ts';
 
-export function viewPool(pool: Pool, timeMs: number): PoolView {
+export function viewPool(state: LedgerState, pool: Pool, timeMs: number): PoolView {
   const isCounted = pool.count !== Number.POSITIVE_INFINITY;
   const graceUntilMs = Math.max(...pool.parts.map(({ endsAtMs }) => endsAtMs));
   return {
@@ -22,13 +24,13 @@ export function viewPool(pool: Pool, timeMs: number): PoolView {
     ...(graceUntilMs > pool.expiresAtMs ? { graceUntilMs } : {}),
     ...(pool.expiresAtMs <= timeMs && timeMs < graceUntilMs ? { inGrace: true as const } : {}),
     ...viewOrigin(pool, timeMs),
-    ...(isNamed(pool) ? { named: viewNames(pool, timeMs) } : {}),
+    ...(isNamed(pool) ? { named: viewNames(state, pool, timeMs) } : {}),
   };
 }
 
-function viewNames(pool: NamedPool, timeMs: number): PoolView['named'] {
-  const { per, changesMax } = pool.names.terms;
-  const changesLeft = Math.max(0, changesMax - changesIn(pool, per, timeMs));
+function viewNames(state: LedgerState, pool: NamedPool, timeMs: number): PoolView['named'] {
+  const { changesMax } = pool.names.terms;
+  const changesLeft = Math.max(0, changesMax - changesIn(state, pool, timeMs));
   return { seats: namedCount(pool), changesLeft, untilMs: nextChangesMs(pool, timeMs) };
 }
 

@@ -1,14 +1,16 @@
 import { grantId } from '../contract/public-ids.ts';
 import type { SurplusView } from '../contract/views.ts';
 import { heldIn } from '../pools/pools.ts';
+import { isSpared } from '../pools/spared-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { Borrow, Grant, Pool, Share } from '../state/records.ts';
 
 /** The pools that have more seats in use than their license allows. Removed and expired pools end their grants anyway. */
-export function surpluses({ licensed, timeMs }: LedgerState): readonly SurplusView[] {
+export function surpluses(state: LedgerState): readonly SurplusView[] {
+  const { licensed, timeMs } = state;
   return licensed
-    .filter((pool) => pool.inUse > 0 && !pool.isOver && pool.inUse > allowedIn(pool, timeMs))
+    .filter((pool) => pool.inUse > 0 && !pool.isOver && !isSpared(state, pool) && pool.inUse > allowedIn(pool, timeMs))
     .map((pool) => ({
       feature: pool.featureName,
       version: pool.version.text,

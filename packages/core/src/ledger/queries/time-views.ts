@@ -1,10 +1,10 @@
-import type { ResetTimeCommand } from '../commands/commands.ts';
+import { isRunning } from '../borrows/lapsed-borrows.ts';
 import type { TimeResetPreview, TimeStepsView } from '../contract/time-views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { planReset } from '../terms/reset-plan.ts';
+import { planReset, type ResetRequest } from '../terms/reset-plan.ts';
 
 export function viewTimeSteps({ steps, timeMs }: LedgerState): TimeStepsView {
-  const floorMs = steps.floorMs();
+  const { floorMs } = steps;
   const [first, last] = [steps.provisional.at(0), steps.provisional.at(-1)];
   return {
     resets: steps.resets,
@@ -16,12 +16,10 @@ export function viewTimeSteps({ steps, timeMs }: LedgerState): TimeStepsView {
   };
 }
 
-export function previewTimeReset(
-  state: LedgerState,
-  request: Pick<ResetTimeCommand, 'toMs' | 'isUndo' | 'isHosted'>,
-): TimeResetPreview | null {
+export function previewTimeReset(state: LedgerState, request: ResetRequest): TimeResetPreview | null {
   const plan = planReset(state, request);
   if (plan === undefined) return null;
-  const { step, toMs } = plan;
-  return { fromMs: state.timeMs, toMs, step: { fromMs: step.fromMs, toMs: step.toMs }, borrows: 0 };
+  const { step, fromMs, toMs } = plan;
+  const revived = [...state.lapsedBorrows.walk()].filter((one) => isRunning(state, plan.borrowExpiry(one), toMs));
+  return { fromMs, toMs, step: { fromMs: step.fromMs, toMs: step.toMs }, borrows: revived.length };
 }

@@ -2,12 +2,14 @@ import { isLicError, LicError } from '@lic/interfaces';
 import type { License } from '../../license/license.ts';
 import { combineLicenses } from '../../license/license-set.ts';
 import { linkBorrow, newBorrow } from '../borrows/borrow-records.ts';
+import { linkLapsedBorrow, newLapsedBorrow } from '../borrows/lapsed-borrows.ts';
 import { linkGrant, newGrant } from '../checkout/grants.ts';
 import { linkQueuedCheckout, newQueuedCheckout } from '../checkout/queue.ts';
 import { type LedgerVersionRange, ledgerVersions } from '../contract/ledger-versions.ts';
 import { linkDenied, newDenied } from '../denials/repeated-denials.ts';
-import { linkMeter, newConsumption, newMeter } from '../meters/meters.ts';
+import { newConsumption } from '../meters/meters.ts';
 import { linkLinger, newLinger } from '../pools/lingering.ts';
+import { linkMeter, newMeter } from '../pools/meter-records.ts';
 import { linkNamedSeat, newNamedSeat } from '../pools/named-users.ts';
 import { featureOf, newPool } from '../pools/pools.ts';
 import { shareOf } from '../pools/shares.ts';
@@ -157,8 +159,8 @@ class SnapshotReader {
     const state = this.#state;
     if (source.text() !== snapshotMagic) throw new RangeError('it begins with something else');
     const format = source.uint();
-    const { first, current } = snapshotFormats;
-    if (format !== first && format !== current) throw unknownSnapshot(`format ${format}`);
+    const { first, terms, current } = snapshotFormats;
+    if (format !== first && format !== terms && format !== current) throw unknownSnapshot(`format ${format}`);
     this.#hash = source.text();
     for (const kind of kindsOf(format)) this.#counts.set(kind, source.uint());
     streamGlobals(source, state);
@@ -233,6 +235,7 @@ const restored: { readonly [K in keyof typeof kinds as (typeof kinds)[K]]: Resto
     link: (state, consumption) => state.consumptionsById.set(consumption.id, consumption),
   },
   [kinds.denied]: { create: newDenied, link: linkDenied },
+  [kinds.lapsedBorrow]: { create: newLapsedBorrow, link: linkLapsedBorrow },
 };
 
 type RecordOf<K extends keyof typeof kinds> = Extract<LedgerRecord, { readonly kind: (typeof kinds)[K] }>;

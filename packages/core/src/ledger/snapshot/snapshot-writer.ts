@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { termsVersion } from '../contract/ledger-versions.ts';
+import { termsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { FrozenView } from '../state/frozen-view.ts';
 import { type LedgerState, streamGlobals } from '../state/ledger-state.ts';
 import { writeRecord } from '../state/record-fields.ts';
@@ -11,14 +11,15 @@ import { personalKeyBlocks } from './personal-key-blocks.ts';
 /** The magic bytes of the first block. */
 export const snapshotMagic = 'lic ledger';
 /**
- * The snapshot formats, described in README.md. The first format is written as long as the ledger version allows
- * servers that know no other.
+ * The snapshot formats, described in README.md. An earlier format is written as long as the ledger version allows
+ * servers that know no later one.
  */
-export const snapshotFormats = { first: 1, current: 3 } as const;
+export const snapshotFormats = { first: 1, terms: 3, current: 4 } as const;
 
 /** The kinds of records in a snapshot of this format. */
 export function kindsOf(format: number): readonly (typeof kinds)[keyof typeof kinds][] {
-  return format === snapshotFormats.first ? firstKinds : Object.values(kinds);
+  if (format === snapshotFormats.first) return firstKinds;
+  return Object.values(kinds).filter((kind) => format === snapshotFormats.current || kind <= kinds.denied);
 }
 /** Begins the last block. */
 export const endTag = 255;
@@ -104,5 +105,6 @@ function writeHead(writer: ByteWriter, state: LedgerState): void {
 
 /** The format that all servers of the ledger version in force can read. It holds all state of that version. */
 function formatOf({ version }: LedgerState): number {
-  return version < termsVersion ? snapshotFormats.first : snapshotFormats.current;
+  if (version < termsVersion) return snapshotFormats.first;
+  return version < timeStepsVersion ? snapshotFormats.terms : snapshotFormats.current;
 }

@@ -46,6 +46,19 @@ export function streamSignIns(
   }
 }
 
+/** Streams when each expiry was set, or 0, for the administrators and then the sign-ins. Forgets all other keys. */
+export function streamRoleTimes(
+  stream: FieldStream,
+  roles: { administrators: Administrators; signIns: Map<string, SignIn>; roleSinceMs: Map<string, number> },
+): void {
+  const { administrators, signIns, roleSinceMs } = roles;
+  const times = [...sortedAdministrators(administrators), ...signIns.values()]
+    .filter(({ untilMs }) => untilMs !== undefined)
+    .map(({ key }) => [key, stream.uint(roleSinceMs.get(key) ?? 0)] as const);
+  roleSinceMs.clear();
+  for (const [key, sinceMs] of times) if (sinceMs > 0) roleSinceMs.set(key, sinceMs);
+}
+
 function streamRole(stream: FieldStream, known: AdminRole | undefined): AdminRole {
   const role = adminRoles[stream.uint(known === undefined ? 0 : adminRoles.indexOf(known))];
   if (role === undefined) throw new RangeError('an administrator of an unknown role');

@@ -39,6 +39,7 @@ import {
   streamAcknowledgements,
   streamAdministrators,
   streamOwnActions,
+  streamRoleTimes,
   streamSignIns,
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
@@ -66,7 +67,7 @@ import type {
   Share,
 } from './records.ts';
 import { streamRivals } from './rival-servers.ts';
-import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
+import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 import { TimeSteps } from './time-steps.ts';
 
@@ -96,8 +97,8 @@ export interface LicenseSet {
 /** The number of changed records that triggers a hash update. That is a few milliseconds of work. */
 const dirtyMax = 4_096;
 
-function endsEarlier(a: KnownEnd, b: KnownEnd): boolean {
-  return a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial);
+function closesEarlier(a: Meter, b: Meter): boolean {
+  return a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial);
 }
 
 /** Notified before each record changes, so that a frozen view can copy it. */
@@ -176,6 +177,8 @@ export class LedgerState {
   readonly signIns = new Map<string, SignIn>();
   /** The license time until which each token of a sign-in is refused, the oldest first. From ledger version 11 on. */
   readonly usedTokens = new Map<string, number>();
+  /** When the expiry of an administrator or sign-in was set, by the public key. From ledger version 16 on. */
+  readonly roleSinceMs = new Map<string, number>();
   /** The end of the usage record, from ledger version 5 on. */
   readonly usage = new UsageChain();
 
@@ -191,6 +194,7 @@ export class LedgerState {
   readonly consumptions = new RecordTable<Consumption>();
   readonly denied = new RecordTable<DeniedCheckout>();
   readonly namedSeats = new RecordTable<NamedSeat>();
+  readonly lapsedBorrows = new RecordTable<LapsedBorrow>();
   readonly #tables = {
     [kinds.pool]: this.pools,
     [kinds.session]: this.sessions,
@@ -204,6 +208,7 @@ export class LedgerState {
     [kinds.namedSeat]: this.namedSeats,
     [kinds.consumption]: this.consumptions,
     [kinds.denied]: this.denied,
+    [kinds.lapsedBorrow]: this.lapsedBorrows,
   };
 
   // Derived.
@@ -228,12 +233,12 @@ export class LedgerState {
   readonly deniedSessions = new RecordTable<EndedSession>();
   readonly endingGrants = new RecordTable<Grant>();
   /** Queue entries by deadline, then by serial, so that every server ends them in the same order. */
-  readonly deadlines = new IndexedHeap<QueuedCheckout>(endsEarlier);
+  readonly deadlines = new IndexedHeap<QueuedCheckout>(this.steps.isDueEarlier);
   /** The expiries of the personal keys of queue entries, the earliest first. */
-  readonly keyExpiries = new IndexedHeap<KnownEnd>(endsEarlier);
+  readonly keyExpiries = new IndexedHeap<KnownEnd>(this.steps.isDueEarlier);
   readonly shares = new RecordTable<Share>();
   /** Lingering seats, ordered by the time at which they become free. */
-  readonly lingerEnds = new IndexedHeap<Linger>(endsEarlier);
+  readonly lingerEnds = new IndexedHeap<Linger>(this.steps.isDueEarlier);
   readonly borrowsById = new IdIndex<Borrow>();
   readonly deniedByKey = new Map<string, DeniedCheckout>();
   /** The number of entries in `deniedByKey` for each address. */
@@ -245,8 +250,13 @@ export class LedgerState {
   /** The meters of all versions, by `meterKey`. */
   readonly metersByKey = new Map<string, readonly Meter[]>();
   /** Meters with a finite period, ordered by its end. */
-  readonly meterEnds = new IndexedHeap<Meter>(
-    (a, b) => a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial),
+  readonly meterEnds = new IndexedHeap<Meter>(closesEarlier);
+  /** Meters whose period is over, but to which a reset of license time could return. They are not in `meterEnds`. */
+  readonly pastMeters = new IndexedHeap<Meter>(closesEarlier);
+  readonly lapsedById = new IdIndex<LapsedBorrow>();
+  /** Lapsed borrows, in the order in which they are forgotten. */
+  readonly lapsedEnds = new IndexedHeap<LapsedBorrow>(
+    (a, b) => a.keptUntilRanMs < b.keptUntilRanMs || (a.keptUntilRanMs === b.keptUntilRanMs && a.serial < b.serial),
   );
   readonly consumptionsById = new IdIndex<Consumption>();
   /** The bookings and the queue entries that name them, by the hash of the booking key. */
@@ -280,6 +290,16 @@ export class LedgerState {
     this.readLicense = readLicense;
   }
 
+  /** License time without the provisional steps. Only this time ends what can't be given back. */
+  get finalTimeMs(): number {
+    return this.timeMs - this.steps.provisionalMs();
+  }
+
+  /** Whether a deadline of the record with this serial has passed. */
+  isDue(untilMs: number, serial: number): boolean {
+    return this.steps.dueMs({ untilMs, serial }) <= this.timeMs;
+  }
+
   nextSerial(): number {
     return ++this.serial;
   }
@@ -295,6 +315,13 @@ export class LedgerState {
     this.#hash.subtract(this.#hashOf(record));
     this.#dirty.push(record);
     for (const observer of this.#observers) observer.beforeChange(record);
+  }
+
+  /** Sets stored fields of a record, also those that are otherwise fixed. The caller has to update the indexes. */
+  change<R extends LedgerRecord>(record: R, fields: Partial<R>): void {
+    if ((Object.keys(fields) as (keyof R)[]).every((field) => record[field] === fields[field])) return;
+    this.touch(record);
+    Object.assign(record, fields);
   }
 
   /** Puts a new record into its table. It must be `isDirty` and `isLive`. */
@@ -485,7 +512,10 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= personalKeysVersion) state.personalKeys.isRequired = flag(stream, state.personalKeys.isRequired);
   if (state.version >= frozenWaitVersion && !state.isOpen)
     state.openingWait = streamOpeningWait(stream, state.openingWait);
-  if (state.version >= timeStepsVersion) state.steps.stream(stream);
+  if (state.version >= timeStepsVersion) {
+    state.steps.stream(stream);
+    streamRoleTimes(stream, state);
+  }
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -2,11 +2,14 @@ import type { UserNames } from '../../policy/user-names.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { KeyStanding } from '../contract/personal-keys.ts';
 import type { FieldStream } from './field-stream.ts';
-import { flag, oneOf } from './record-fields.ts';
+import { flag } from './record-fields.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 
 /** Stored as the index in this list: only ever append. */
 const statuses = ['current', 'replaced', 'removed'] as const;
+
+/** Added to the status of a key: the time at which its expiry was set follows. */
+const sinceFollows = 16;
 
 /** A stored personal key. It is never changed in place, so a list of keys stays valid. */
 export interface StoredKey {
@@ -15,6 +18,8 @@ export interface StoredKey {
   readonly isJob: boolean;
   /** License time at which the key expires; undefined: never. */
   readonly untilMs: number | undefined;
+  /** License time at which `untilMs` was set. From ledger version 16 on. */
+  readonly sinceMs?: number | undefined;
   readonly status: (typeof statuses)[number];
 }
 
@@ -151,13 +156,17 @@ export class PersonalKeyTable {
 
 /** Streams the stored fields of a key. */
 export function streamKey(stream: FieldStream, stored: StoredKey): StoredKey {
-  return {
+  const fields = {
     name: stream.text(stored.name),
     key: stream.text(stored.key),
     isJob: flag(stream, stored.isJob),
     untilMs: stream.uint(stored.untilMs ?? 0) || undefined,
-    status: oneOf(stream, statuses, stored.status, 'status of a key'),
   };
+  const marked = stream.uint(statuses.indexOf(stored.status) + (stored.sinceMs === undefined ? 0 : sinceFollows));
+  const hasSince = marked >= sinceFollows;
+  const status = statuses[hasSince ? marked - sinceFollows : marked];
+  if (status === undefined) throw new RangeError('a status of a key that does not exist');
+  return { ...fields, status, sinceMs: hasSince ? stream.uint(stored.sinceMs ?? 0) : undefined };
 }
 
 export function standingOf({ status, untilMs }: StoredKey, timeMs: number): KeyStanding {

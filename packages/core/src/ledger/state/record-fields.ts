@@ -18,7 +18,7 @@ import {
   type Share,
   seatsAsked,
 } from './records.ts';
-import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
+import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
 
 /** Stored in place of a reason if the session never began, since its first request obtained nothing. */
 const deniedEnd = 255;
@@ -52,6 +52,8 @@ const lingerFollows = 2 ** 24;
 const bookingFollows = 2 ** 21;
 /** Added to the count of a queue entry: its personal key follows. */
 const keyFollows = 2 ** 22;
+/** Added to the period of a meter: the count that a reset has moved follows. */
+const movedFollows = 16;
 /** Appended to a session's secret hash: project and product follow. */
 const moreMark = '+';
 /** Precedes the secret hash of a session that has used a personal key. */
@@ -264,14 +266,22 @@ export const recordFields = {
     return { serial, pool, ...fields, count, covered: as, share, returnLimit, origin, deferredLinger, ...times };
   },
 
-  [kinds.meter]: (stream: FieldStream, meter: Meter) => ({
-    serial: stream.uint(meter.serial),
-    featureName: stream.name(meter.featureName),
-    version: version(stream, meter.version),
-    per: oneOf(stream, counterPeriods, meter.per, 'period'),
-    startMs: stream.uint(meter.startMs),
-    used: stream.uint(meter.used),
-  }),
+  [kinds.meter](stream: FieldStream, meter: Meter) {
+    const serial = stream.uint(meter.serial);
+    const featureName = stream.name(meter.featureName);
+    const metered = version(stream, meter.version);
+    const marked = stream.uint(counterPeriods.indexOf(meter.per) + (meter.moved > 0 ? movedFollows : 0));
+    const hasMoved = marked >= movedFollows;
+    return {
+      serial,
+      featureName,
+      version: metered,
+      per: known(counterPeriods[hasMoved ? marked - movedFollows : marked], 'period'),
+      startMs: stream.uint(meter.startMs),
+      used: stream.uint(meter.used),
+      moved: hasMoved ? stream.uint(meter.moved) : 0,
+    };
+  },
 
   [kinds.namedSeat](stream: FieldStream, seat: NamedSeat) {
     const fields = {
@@ -305,6 +315,22 @@ export const recordFields = {
     key: stream.text(denied.key),
     sinceMs: stream.uint(denied.sinceMs),
     times: stream.uint(denied.times),
+  }),
+
+  [kinds.lapsedBorrow]: (stream: FieldStream, lapsed: LapsedBorrow) => ({
+    serial: stream.uint(lapsed.serial),
+    id: stream.text(lapsed.id),
+    user: stream.name(lapsed.user),
+    host: stream.name(lapsed.host),
+    ...askerFields(stream, lapsed),
+    poolName: stream.name(lapsed.poolName),
+    featureName: stream.name(lapsed.featureName),
+    version: version(stream, lapsed.version),
+    count: stream.uint(lapsed.count),
+    sinceMs: stream.uint(lapsed.sinceMs),
+    untilMs: stream.uint(lapsed.untilMs),
+    keptUntilRanMs: stream.uint(lapsed.keptUntilRanMs),
+    isReturnLimited: flag(stream, lapsed.isReturnLimited),
   }),
 };
 

@@ -12,6 +12,7 @@ export const kinds = {
   namedSeat: 9,
   consumption: 10,
   denied: 11,
+  lapsedBorrow: 12,
 } as const;
 
 /** The kinds of records in a snapshot before ledger version 5. */

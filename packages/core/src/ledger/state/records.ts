@@ -6,7 +6,7 @@ import type { RecordTable } from '../collections/record-table.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
-import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
+import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
 
 /**
  * A feature by name, with the pools that serve it and its queue. It is derived state, so it is neither hashed nor
@@ -460,7 +460,8 @@ export type LedgerRecord =
   | Meter
   | NamedSeat
   | Consumption
-  | DeniedCheckout;
+  | DeniedCheckout
+  | LapsedBorrow;
 
 /** Converts `count` from seats of the pool to whole seats of the requested feature. */
 export function seatsAsked({ count, covered }: Pick<Grant, 'count' | 'covered'>): number {

@@ -6,7 +6,7 @@ import type { kinds, RecordBase } from './record-kinds.ts';
 // Records that refer to no others.
 
 /**
- * The units of a metered pool that were used in a period, or the seats of a pool that were returned early. It outlasts
+ * The units of a metered pool that were used in a period, or a pool's early returns or changes of named seats. It outlasts
  * the pool, so that reloading a license does not reset it.
  */
 export interface Meter extends RecordBase {
@@ -17,6 +17,8 @@ export interface Meter extends RecordBase {
   /** License time at which the period began. */
   readonly startMs: number;
   used: number;
+  /** The part of `used` that a reset of license time has moved here, and that may be more than the period allows. */
+  moved: number;
   // Derived.
   /** The license time at which the period ends; Infinity for units that never reset. */
   readonly endMs: number;
@@ -35,6 +37,32 @@ export interface Consumption extends RecordBase {
   readonly sinceMs: number;
   /** The answer, in JSON. */
   readonly text: string;
+}
+
+/** A borrow that has expired after a step of license time, and counts again if a reset undoes that step. */
+export interface LapsedBorrow extends RecordBase {
+  readonly kind: typeof kinds.lapsedBorrow;
+  readonly id: string;
+  readonly user: string;
+  readonly host: string;
+  readonly project: string;
+  readonly product: string;
+  readonly display: string;
+  readonly address: string;
+  /** The name of the pool that had its seats. */
+  readonly poolName: string;
+  /** The feature, version and count that its token names. */
+  readonly featureName: string;
+  readonly version: Version;
+  readonly count: number;
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  /** The value of `TimeSteps.ranMs` from which the borrow has expired without any step. */
+  readonly keptUntilRanMs: number;
+  /** Whether the license limited its early return. */
+  readonly isReturnLimited: boolean;
+  // Derived.
+  heapIndex: number;
 }
 
 /** Equal denials, counted since the last record of them. */

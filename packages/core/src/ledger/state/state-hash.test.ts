@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyCommand } from '../apply/apply-command.ts';
 import { decodeCommand } from '../commands/command-codec.ts';
+import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { eventArbitrary, RandomRun } from '../testing/random-run.ts';
 import { LedgerState } from './ledger-state.ts';
 import { writeRecord } from './record-fields.ts';
@@ -52,6 +53,8 @@ describe('the state hash (I9)', () => {
         bare.formerLicenseHashes = state.formerLicenseHashes;
         bare.openingWait = state.openingWait;
         Object.assign(bare.usage, state.usage);
+        Object.assign(bare.steps, { ...state.steps, all: state.steps.all, isDueEarlier: bare.steps.isDueEarlier });
+        for (const [key, sinceMs] of state.roleSinceMs) bare.roleSinceMs.set(key, sinceMs);
         if (state.license !== null)
           bare.setLicense(
             { license: state.license, licenses: [] },
@@ -110,6 +113,9 @@ describe('the state hash (I9)', () => {
       (state) => state.formedAtMs++,
       (state) => state.recoveredAtMs++,
       (state) => state.leaseExtensionMs++,
+      (state) => state.steps.ranMs++,
+      (state) => state.steps.resets++,
+      (state) => void Object.assign(state.steps, { all: [] }),
       (state) => void Object.assign(state, { isOpen: false }),
       (state) => void Object.assign(state, { settings: { ...state.settings!, drift: 0.02 } }),
       (state) => void state.drained.add('ed25519:x'),
@@ -191,14 +197,18 @@ describe('the hash of one record', () => {
 
 /** The records of the first random run that has some of every kind at its end. */
 function recordsOfAllKinds(): LedgerRecord[] {
+  const travel = new LedgerFixture([{ name: 'cad', count: 1, borrow: { longestSeconds: 3600, countMax: 1 } }]);
+  travel.client('ann').borrow('cad');
+  travel.step(86_400_000, 'agreed');
+  const lapsed = [...stateOf(travel.log).lapsedBorrows.walk()];
   // Few runs have all kinds, so the search begins at a seed that did.
-  for (let seed = 138; seed <= 500; seed++) {
+  for (let seed = 199; seed <= 500; seed++) {
     const random = new RandomRun();
     for (const event of fc.sample(eventArbitrary, { seed, numRuns: 300 })) random.apply(event);
     // Ensures that the run ends with a queued checkout.
     for (const what of ['opened', 'checkout', 'wait', 'wait'] as const)
       for (const who of [0, 1, 2, 3, 4]) random.apply({ what, who, pick: 1, laterMs: 0 });
-    const records = recordsOf(stateOf(random.fixture.log));
+    const records = [...recordsOf(stateOf(random.fixture.log)), ...lapsed];
     if (new Set(records.map(({ kind }) => kind)).size === Object.values(kinds).length) return records;
   }
   throw new Error('no random run ends with a record of every kind: is there one that none of its events makes?');
@@ -256,6 +266,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'covered',
       'coveredGrants',
       'isOfTokens',
+      'foldsUsers',
     ],
     [kinds.meter]: ['endMs'],
     [kinds.session]: ['grants', 'queued', 'results', 'unreported', 'firstResult', 'lastResult'],

@@ -14,14 +14,24 @@ export interface TimeStep {
   readonly provisionalUntilMs: number | undefined;
 }
 
+/** The license time at which a record ends, and its serial. */
+interface Deadline {
+  readonly untilMs: number;
+  readonly serial: number;
+}
+
 /** What the ledger knows about the course of license time, from ledger version 16 on. */
 export class TimeSteps {
   /** The total time for which servers are known to have run. */
   ranMs = 0;
   /** The number of resets, including the undoing of provisional steps. */
   resets = 0;
+  /** The meters of periods that ended up to this license time may have been deleted. */
+  metersFromMs = 0;
   #all: readonly TimeStep[] = [];
   #provisional: readonly TimeStep[] = [];
+  /** `floorMs` when `ranMs` was 0. */
+  #originMs = Number.POSITIVE_INFINITY;
 
   /** The steps that a reset may undo, the oldest first. */
   get all(): readonly TimeStep[] {
@@ -31,6 +41,7 @@ export class TimeSteps {
   set all(steps: readonly TimeStep[]) {
     this.#all = steps;
     this.#provisional = steps.filter(({ provisionalUntilMs }) => provisionalUntilMs !== undefined);
+    this.#originMs = Math.min(...steps.map(({ fromMs, ranMs }) => fromMs - ranMs));
   }
 
   get provisional(): readonly TimeStep[] {
@@ -43,8 +54,8 @@ export class TimeSteps {
   }
 
   /** The earliest time to which a reset may go; Infinity if there is no step. */
-  floorMs(): number {
-    return this.#all.reduce((floorMs, step) => Math.min(floorMs, this.timeWithout(step)), Number.POSITIVE_INFINITY);
+  get floorMs(): number {
+    return this.#originMs + this.ranMs;
   }
 
   /** The total length of the provisional steps since the record with this serial was made. Default: of all of them. */
@@ -55,13 +66,20 @@ export class TimeSteps {
   }
 
   /** The license time at which a record ends. A provisional step does not bring that closer. */
-  dueMs({ untilMs, serial }: { readonly untilMs: number; readonly serial: number }): number {
+  dueMs({ untilMs, serial }: Deadline): number {
     return untilMs + this.provisionalMs(serial);
   }
+
+  /** The order of deadlines. It changes with the provisional steps. */
+  readonly isDueEarlier = (a: Deadline, b: Deadline): boolean => {
+    const byMs = this.dueMs(a) - this.dueMs(b);
+    return byMs < 0 || (byMs === 0 && a.serial < b.serial);
+  };
 
   stream(stream: FieldStream): void {
     this.ranMs = stream.uint(this.ranMs);
     this.resets = stream.uint(this.resets);
+    this.metersFromMs = stream.uint(this.metersFromMs);
     const steps: TimeStep[] = [];
     for (let at = 0, count = stream.uint(this.#all.length); at < count; at++) {
       const step = this.#all[at];

@@ -10,6 +10,7 @@ import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import { dropUnusedHolder } from '../pools/holders.ts';
 import { dropUnusedFeature, dropUnusedPool, featureOf, newPool, nothingCovered } from '../pools/pools.ts';
 import { coveredBy, findSources } from '../pools/source-order.ts';
+import { isSpared } from '../pools/spared-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { coveredKey, type PoolPart } from '../state/pool-terms.ts';
 import type { Pool } from '../state/records.ts';
@@ -61,11 +62,12 @@ export function recountPools(state: LedgerState): void {
   for (const pool of state.licensed) {
     for (const { startsAtMs, expiresAtMs, endsAtMs } of pool.parts) {
       // When the licensed period expires and the grace period begins, only reports change. They still need a command.
-      for (const at of [startsAtMs, expiresAtMs, endsAtMs])
+      for (const at of [startsAtMs, expiresAtMs, endsAtMs, endsAtMs + state.steps.provisionalMs()])
         if (at > state.timeMs && at < state.nextPoolChangeMs) state.nextPoolChangeMs = at;
       if (endsAtMs <= state.timeMs) featureOf(state, pool.featureName).queue.mayHaveStranded = true;
     }
     countParts(pool, state.timeMs);
+    if (isSpared(state, pool)) pool.isOver = false;
   }
   refreshAwaitedPools(state);
   state.isSweepDue = true;

@@ -9,6 +9,7 @@ import { endLinger } from '../pools/lingering.ts';
 import { isNamed, seatOf } from '../pools/named-users.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { isUnlicensed } from '../pools/source-order.ts';
+import { isSpared } from '../pools/spared-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Queue, QueuedCheckout } from '../state/records.ts';
 
@@ -97,7 +98,9 @@ function byName(state: LedgerState): readonly Queue[] {
 }
 
 function isStranded(state: LedgerState, entry: QueuedCheckout): boolean {
-  return !isServable(state, entry) || denyHopeless(state, partsOf(entry)) !== undefined;
+  const parts = partsOf(entry);
+  if (parts.some(({ feature }) => feature.sources.some(({ pool }) => isSpared(state, pool)))) return false;
+  return !isServable(state, entry) || denyHopeless(state, parts) !== undefined;
 }
 
 /** Whether a queued checkout could ever be served under the current license and license time. */

@@ -1,6 +1,8 @@
+import type { IndexedHeap } from '@lic/interfaces/internal';
 import type { ClockCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
+import type { KnownEnd } from '../state/records.ts';
 import type { TimeStep } from '../state/time-steps.ts';
 import { recountPools } from './fit-pools.ts';
 
@@ -17,10 +19,9 @@ export function followClock(state: LedgerState, { at, ranMs: exactMs, step }: Cl
     addStep(state, fromMs, step === 'start');
 }
 
-/** Moves license time for any other command, before which time has passed normally. */
-export function followStamp(state: LedgerState, at: number): void {
-  const { steps, timeMs: beforeMs } = state;
-  state.timeMs = Math.max(beforeMs, Math.floor(at));
+/** Notes that time has passed normally since `beforeMs`, which may make provisional steps final. */
+export function notePassedTime(state: LedgerState, beforeMs: number): void {
+  const { steps } = state;
   // If so long a time did not really pass, nothing else could take it back.
   if (state.timeMs - beforeMs > ledgerLimits.followedStepMsMax) addStep(state, beforeMs, false);
   else steps.ranMs += state.timeMs - beforeMs;
@@ -37,10 +38,10 @@ export function followStamp(state: LedgerState, at: number): void {
  * an earlier ledger version. All that is certain is that the licenses have been issued.
  */
 export function beginSteps(state: LedgerState): void {
-  const { timeMs: toMs, serial, usage } = state;
+  const { timeMs: toMs, usage } = state;
   const issuedMs = Math.max(0, ...state.licenses.map(({ issuedAt }) => Date.parse(issuedAt)));
   const fromMs = Math.min(toMs, issuedMs);
-  state.steps.all = [{ fromMs, toMs, ranMs: 0, serial, record: usage.records + 1, provisionalUntilMs: undefined }];
+  state.steps.all = [{ fromMs, toMs, ranMs: 0, serial: 0, record: usage.records + 1, provisionalUntilMs: undefined }];
 }
 
 /** Makes all provisional steps final, because an administrator has accepted the time. */
@@ -50,10 +51,27 @@ export function finalizeSteps(state: LedgerState): void {
 
 /** Replaces the steps, and updates what depends on the provisional ones. */
 export function setSteps(state: LedgerState, all: readonly TimeStep[]): void {
-  const hadProvisional = state.steps.provisional.length > 0;
-  state.steps.all = all;
-  if (!hadProvisional && state.steps.provisional.length === 0) return;
+  const { steps, deadlines, keyExpiries, lingerEnds } = state;
+  if ([...steps.all, ...all].every(({ provisionalUntilMs }) => provisionalUntilMs === undefined)) {
+    steps.all = all;
+    return;
+  }
+  const refills = [emptied(deadlines), emptied(keyExpiries), emptied(lingerEnds)];
+  steps.all = all;
+  for (const refill of refills) refill();
   recountPools(state);
+}
+
+/** Empties a heap whose order is about to change, and returns the function that fills it again. */
+function emptied<R extends KnownEnd>(heap: IndexedHeap<R>): () => void {
+  const items: R[] = [];
+  for (let item = heap.first(); item !== undefined; item = heap.first()) {
+    heap.delete(item);
+    items.push(item);
+  }
+  return () => {
+    for (const item of items) heap.add(item);
+  };
 }
 
 function addStep(state: LedgerState, fromMs: number, isProvisional: boolean): void {
@@ -72,7 +90,9 @@ function addStep(state: LedgerState, fromMs: number, isProvisional: boolean): vo
 /** Forgets the shortest step if there are too many. A reset can still take it back together with an earlier one. */
 function withRoom(steps: readonly TimeStep[]): readonly TimeStep[] {
   if (steps.length < ledgerLimits.timeStepsMax) return steps;
-  const shortest = steps.slice(1).reduce((a, b) => (b.toMs - b.fromMs < a.toMs - a.fromMs ? b : a));
+  const oldestProvisional = steps.find(({ provisionalUntilMs }) => provisionalUntilMs !== undefined);
+  const dispensable = steps.slice(1).filter((step) => step !== oldestProvisional);
+  const shortest = dispensable.reduce((a, b) => (b.toMs - b.fromMs < a.toMs - a.fromMs ? b : a));
   return steps.filter((step) => step !== shortest);
 }
 

@@ -7,10 +7,12 @@ import type {
   InitializeCommand,
   LedgerCommand,
   LedgerSettings,
+  ResetTimeCommand,
   SessionOpening,
 } from '../commands/commands.ts';
 import { ledgerVersions } from '../contract/ledger-versions.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
+import type { ClockStep } from '../contract/time-views.ts';
 import { createLedger } from '../create-ledger.ts';
 
 /** Public keys of three servers, without their private keys. */
@@ -125,6 +127,26 @@ export class LedgerFixture {
 
   reply(command: Unstamped): LedgerReply {
     return this.run(command).reply;
+  }
+
+  /** Moves the fixture's time and license time ahead by `byMs`, of which servers ran for `ranMs`. */
+  step(byMs: number, step?: ClockStep, ranMs = 0): LedgerResult {
+    this.run({ kind: 'tick' });
+    this.atMs += byMs;
+    return this.run({ kind: 'clock', ranMs, ...(step && { step }) });
+  }
+
+  /** Lets time pass normally. */
+  pass(ms: number): LedgerResult {
+    this.atMs += ms;
+    return this.run({ kind: 'tick' });
+  }
+
+  /** Sets license time back by `byMs`, as far as the ledger allows. The fixture's time follows. */
+  reset(byMs: number, options: Pick<ResetTimeCommand, 'isUndo' | 'isHosted'> = {}): LedgerResult {
+    const result = this.run({ kind: 'resetTime', toMs: this.atMs - byMs, ...options });
+    this.atMs = this.ledger.summary().licenseTimeMs;
+    return result;
   }
 
   /** A client that numbers its requests. */

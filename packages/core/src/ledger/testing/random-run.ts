@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { adminRoles } from '../contract/admin-roles.ts';
+import { clockSteps } from '../contract/time-views.ts';
 import type { Unstamped, Who } from './ledger-fixture.ts';
 import { LedgerFixture, licenseText, serverKeys, startMs, type TestFeature } from './ledger-fixture.ts';
 import { policies } from './model/model-licenses.ts';
@@ -23,6 +24,9 @@ const features: readonly TestFeature[] = [
 const fewer = licenseText([{ name: 'a', count: 2, version: '1.0' }, features[3]!, features[6]!]);
 const more = licenseText(features);
 
+/** The lengths of steps and resets. 0: license time stands still. */
+const stepsMs = [0, 5000, 90_000, 700_000, 2 * 86_400_000];
+
 /** One command of a random run. All are well formed, and most take effect. */
 export const eventArbitrary = fc.record({
   what: fc.constantFrom(
@@ -44,6 +48,7 @@ export const eventArbitrary = fc.record({
     ...(['recover', 'waited', 'opened', 'opened'] as const),
     ...(['borrow', 'borrow', 'return', 'name', 'consume'] as const),
     ...(['policy', 'admin', 'act', 'extendLeases', 'incident'] as const),
+    ...(['clock', 'resetTime'] as const),
   ),
   who: fc.nat(4),
   pick: fc.nat(30),
@@ -149,6 +154,8 @@ export class RandomRun {
       },
       waited: () => fixture.run({ kind: 'waited', totalMs: 5_000 * pick }),
       opened: () => fixture.run({ kind: 'opened' }),
+      clock: () => fixture.step(stepsMs[who]!, [...clockSteps, 'start' as const, undefined][pick % 5], 100 * pick),
+      resetTime: () => fixture.reset(stepsMs[who]!, pick % 2 === 0 ? { isUndo: true } : {}),
     };
     commands[what]();
   }

@@ -216,6 +216,11 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper, endsYielding: step.isProper };
     case 'waited':
       return { kind: 'waited', at, totalMs: 5_000 * step.pick };
+    // The model knows only time that goes on. `random-steps.test.ts` covers provisional steps and resets.
+    case 'clock':
+      return { kind: 'clock', at, ranMs: 1000 * step.pick, ...(step.isProper && { step: 'agreed' }) };
+    case 'resetTime':
+      return { kind: 'resetTime', at, toMs: at - 1000 * step.pick, isUndo: true };
     case 'opened':
     case 'acceptTime':
     case 'tick':

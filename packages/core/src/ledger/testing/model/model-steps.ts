@@ -11,7 +11,7 @@ const bookingUses = [undefined, undefined, undefined, undefined, undefined, 'dra
 
 export const administratorKinds = ['admin', 'act', 'signIn', 'signOut', 'notice'] as const;
 export const keyKinds = ['userAdd', 'userRemove', 'userRequire'] as const;
-const triadKinds = ['open', 'raiseVersion', 'drain', 'sign', 'acceptTime', 'yield'] as const;
+const triadKinds = ['open', 'raiseVersion', 'drain', 'sign', 'acceptTime', 'clock', 'resetTime', 'yield'] as const;
 
 /** The kind of a random step. Its meaning depends on the current state. */
 const kindArbitrary = fc.oneof(

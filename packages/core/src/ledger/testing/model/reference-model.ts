@@ -203,6 +203,8 @@ export class ReferenceModel extends ModelMoves {
         return { kind: 'ok' };
       case 'raiseVersion':
         return this.#raiseVersion(command.ledgerVersion);
+      case 'resetTime':
+        return rejected('NO_TIME_STEP');
       case 'drain':
         return this.#needServer(command.server);
       // The model has no usage record, so it judges only the signer.
@@ -211,7 +213,6 @@ export class ReferenceModel extends ModelMoves {
       case 'tick':
       case 'acceptTime':
       case 'clock':
-      case 'resetTime':
       case 'incident':
         return { kind: 'ok' };
     }

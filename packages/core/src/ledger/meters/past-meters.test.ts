@@ -1,0 +1,156 @@
+import { dayMs, hourMs } from '@lic/interfaces/internal';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+
+type Per = 'day' | 'month';
+
+/** Something of which a license allows three in each period. `use` takes one, and says whether that was allowed. */
+interface Allowance {
+  feature(per: Per): TestFeature;
+  use(fixture: LedgerFixture): boolean;
+}
+
+const allowances: Readonly<Record<string, Allowance>> = {
+  units: {
+    feature: (metered) => ({ name: 'cad', count: 3, metered }),
+    use: (fixture) => fixture.client(`c${fixture.index}`).consume('cad').kind === 'consumed',
+  },
+  'early returns': {
+    feature: (returnsPer) => ({
+      name: 'cad',
+      count: 1000,
+      borrow: { longestSeconds: 86_400, countMax: 1000, returnsMax: 3, returnsPer },
+    }),
+    use(fixture) {
+      const borrow = sessionId(`b${fixture.index}-`);
+      fixture.client(`c${fixture.index}`).borrow('cad', { borrow });
+      return fixture.reply({ kind: 'return', borrow }).kind === 'ok';
+    },
+  },
+  'changes of named seats': {
+    feature: (per) => ({ name: 'cad', count: 1, named: { changesMax: 3, per } }),
+    use(fixture) {
+      if ([...fixture.ledger.namedSeats()].length === 0) fixture.run({ kind: 'name', feature: 'cad', user: 'first' });
+      const [seat] = fixture.ledger.namedSeats();
+      return fixture.reply({ kind: 'name', feature: 'cad', free: seat!.user, user: `u${fixture.index}` }).kind === 'ok';
+    },
+  },
+};
+
+describe.each(Object.entries(allowances))('steps and resets, and %s', (_, { feature, use }) => {
+  /** Uses as many as are allowed, up to `most`. */
+  function take(fixture: LedgerFixture, most = 9): number {
+    let taken = 0;
+    while (taken < most && use(fixture)) taken++;
+    return taken;
+  }
+
+  /** Servers on the 10th of a month. */
+  function midMonth(ledgerVersion = 16): LedgerFixture {
+    const fixture = new LedgerFixture([feature('month')], { ledgerVersion });
+    fixture.pass(9 * dayMs);
+    return fixture;
+  }
+
+  it.each([
+    ['a reset', 'agreed', false, 'month'],
+    ['an undo', 'start', true, 'month'],
+    ['a reset, with a daily limit', 'agreed', false, 'day'],
+  ] as const)('%s gives nothing back, however often the step is repeated', (_name, step, isUndo, per) => {
+    const fixture = new LedgerFixture([feature(per)]);
+    fixture.pass(9 * dayMs);
+    const taken = [take(fixture)];
+    for (let round = 0; round < 3; round++) {
+      fixture.step(25 * dayMs, step);
+      taken.push(take(fixture));
+      fixture.reset(25 * dayMs, { isUndo });
+      taken.push(take(fixture));
+    }
+    // The first step can't be told from an outage, so it opens one period early. That is the next one.
+    expect(taken).toEqual([3, 3, 0, 0, 0, 0, 0]);
+    fixture.pass(per === 'day' ? dayMs : 25 * dayMs);
+    expect(take(fixture)).toBe(0);
+    fixture.pass(per === 'day' ? dayMs : 31 * dayMs);
+    expect(take(fixture)).toBe(3);
+  });
+
+  it.each([25, 800])('what was used %i days ahead counts in the real month, and later months are whole', (days) => {
+    const fixture = midMonth();
+    take(fixture, 1);
+    fixture.step(days * dayMs, 'accepted');
+    take(fixture, 1);
+    fixture.reset(days * dayMs);
+    expect(take(fixture)).toBe(1);
+    while (fixture.atMs < startMs + (9 + days) * dayMs) fixture.pass(25 * dayMs);
+    expect(take(fixture)).toBe(3);
+  });
+
+  it('days of use in a wrong year count on their own days', () => {
+    const fixture = new LedgerFixture([feature('day')]);
+    fixture.step(800 * dayMs, 'accepted');
+    for (let day = 0; day < 5; day++) {
+      fixture.pass(dayMs);
+      take(fixture, 2);
+    }
+    fixture.reset(800 * dayMs);
+    expect(take(fixture)).toBe(1);
+    fixture.pass(dayMs);
+    expect(take(fixture)).toBe(3);
+  });
+
+  it('a reset into a period that ended long after the step finds its count', () => {
+    const fixture = new LedgerFixture([feature('day')]);
+    fixture.step(9 * hourMs, 'agreed');
+    fixture.pass(2 * dayMs);
+    take(fixture);
+    fixture.pass(20 * hourMs);
+    fixture.reset(9 * hourMs);
+    expect(take(fixture)).toBe(0);
+  });
+
+  it('what was used under ledger version 15 stays used', () => {
+    const fixture = midMonth(15);
+    take(fixture, 2);
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+    fixture.step(25 * dayMs, 'agreed');
+    take(fixture, 1);
+    fixture.reset(25 * dayMs);
+    expect(take(fixture)).toBe(0);
+  });
+
+  it('no order of them allows more than all periods up to the latest time that was reached', { tags: 'slow' }, () => {
+    const move = fc.record({
+      what: fc.constantFrom('pass', 'start', 'agreed', 'reset', 'undo'),
+      hours: fc.constantFrom(1, 9, 24, 30, 72),
+      most: fc.constantFrom(0, 2, 9),
+    });
+    fc.assert(
+      fc.property(fc.array(move, { maxLength: 25, size: 'max' }), (moves) => {
+        const fixture = new LedgerFixture([], {
+          license: licenseText([feature('day')], { issuedAt: '2026-06-01T00:00:00Z' }),
+        });
+        let [taken, latestMs] = [0, startMs];
+        for (const { what, hours, most } of moves) {
+          if (what === 'pass') fixture.pass(hours * hourMs);
+          else if (what === 'start' || what === 'agreed') fixture.step(hours * hourMs, what);
+          else fixture.reset(hours * hourMs, { isUndo: what === 'undo' });
+          latestMs = Math.max(latestMs, fixture.atMs);
+          taken += take(fixture, most);
+          expect(taken).toBeLessThanOrEqual(3 * (1 + Math.floor((latestMs - startMs) / dayMs)));
+        }
+      }),
+      { numRuns: Number(process.env.LIC_MODEL_RUNS ?? 40) },
+    );
+  });
+});
+
+it('refunds units to the meter to which a reset has moved them', () => {
+  const fixture = new LedgerFixture([{ name: 'render', count: 10, metered: 'day' }]);
+  fixture.step(dayMs, 'start');
+  fixture.client('ann').consume('render', { count: 4 });
+  fixture.reset(dayMs, { isUndo: true });
+  expect(fixture.pool('render')).toMatchObject({ inUse: 4 });
+  fixture.run({ kind: 'return', borrow: sessionId('ann-1') });
+  expect(fixture.pool('render')).toMatchObject({ inUse: 0 });
+});
