@@ -27,7 +27,9 @@ export class UsageChain implements UsageHead {
   /** Adds a record at this license time, UTC milliseconds. */
   add(record: UsageRecord, atMs: number): AddedLine {
     const n = this.records + 1;
-    const file = beginsUsageFile(n, atMs, this.atMs) ? usageFileName(n, atMs) : undefined;
+    // Readers find the resets of license time by the first line of each file.
+    const isFirst = beginsUsageFile(n, atMs, this.atMs) || record.kind === 'timeReset';
+    const file = isFirst ? usageFileName(n, atMs) : undefined;
     const after = file === undefined ? '' : `"after":"${this.hash}",`;
     // Assembled as text, because spreading the record into another object would cost more than everything else here but
     // the hash.

@@ -1,10 +1,12 @@
 import { sha256Hex, type UsageLine } from '@lic/core';
-import { chainStart, hashesOf } from '@lic/core/internal';
-import { type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
+import { chainStart, hashesOf, parseUsageLine } from '@lic/core/internal';
+import { errorCode, type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
+import type { FirstRecords } from './old-files.ts';
 
 /** How much is read at once, bytes. */
 const readBytes = 64 * 1024;
 const lineFeed = 10;
+const timeRecordBytesMax = 1_024;
 
 /** A line of a file with its byte offsets. */
 export interface FileLine {
@@ -127,6 +129,29 @@ export function beforeFirst(line: string): string {
 /** The license time of a line, UTC ms. */
 export function timeOf(line: string): number {
   return Date.parse((JSON.parse(line) as UsageLine).at);
+}
+
+/** The first record of each file, if it is as short as those about license time. */
+export async function firstRecordsOf(
+  fileSystem: FileSystem,
+  folder: string,
+  names: readonly string[],
+): Promise<FirstRecords> {
+  const records = new Map<string, UsageLine | undefined>();
+  for (const name of names) {
+    // Whoever removes files by hand must not stop retention.
+    const file = await fileSystem.open(`${folder}/${name}`, 'read').catch((error: unknown) => {
+      if (errorCode(error) !== 'ENOENT') throw error;
+    });
+    if (file === undefined) continue;
+    try {
+      const { value } = await linesOf(file, 0, timeRecordBytesMax).next();
+      records.set(name, parseUsageLine(value?.text ?? ''));
+    } finally {
+      await file.close();
+    }
+  }
+  return records;
 }
 
 /** Copies the beginning of a file into another one and syncs it. */

@@ -6,6 +6,7 @@ import { QuarantinedFiles } from './quarantined-files.ts';
 import {
   copyPart,
   type FileLine,
+  firstRecordsOf,
   isTornLine,
   linesOf,
   numberOf,
@@ -178,7 +179,9 @@ export class UsageDirectory {
   /** Deletes files that are older than this many days, but never the newest. Returns their number. */
   async deleteOld(nowMs: number, keepDays: number): Promise<number> {
     const names = this.#files.map(({ name }) => name);
-    const old = oldUsageFiles(names, nowMs, keepDays);
+    if (oldUsageFiles(names, { nowMs, keepDays }).length === 0) return 0;
+    const firstRecords = await firstRecordsOf(this.#fileSystem, this.#path, names);
+    const old = oldUsageFiles(names, { nowMs, keepDays, firstRecords });
     for (const name of old) {
       await this.#fileSystem.remove(this.#pathOf(name));
       this.#files = this.#files.slice(1);

@@ -66,6 +66,8 @@ export class UsageRecorder {
   #trouble: string | null = null;
   #isMissing = false;
   #asked = 0;
+  /** A file has begun since old ones were last deleted. */
+  #isDeletionDue = false;
   /** Called once with the last record that the files had before this run. */
   onFound: ((mark: UsageMark) => void) | undefined;
 
@@ -125,7 +127,7 @@ export class UsageRecorder {
   async deleteOld(nowMs: number, keepDays: number): Promise<number> {
     // Otherwise a crash could leave nothing but an empty file.
     await this.keep();
-    return this.#isClosed ? 0 : this.#directory.deleteOld(nowMs, keepDays);
+    return this.#isClosed || this.#isStepProvisional ? 0 : this.#directory.deleteOld(nowMs, keepDays);
   }
 
   /** Writes the waiting lines, and returns the range of the files, also if no command has been applied in this run. */
@@ -287,8 +289,14 @@ export class UsageRecorder {
     await directory.append(lines);
     this.#drop(count);
     const { keepDays } = this.#parts.usage;
-    if (keepDays !== undefined && lines.some(({ file }) => file !== undefined))
-      await directory.deleteOld(timeOf(next.line), keepDays);
+    this.#isDeletionDue ||= lines.some(({ file }) => file !== undefined);
+    if (keepDays === undefined || !this.#isDeletionDue || this.#isStepProvisional) return;
+    this.#isDeletionDue = false;
+    await directory.deleteOld(timeOf(lines.at(-1)!.line), keepDays);
+  }
+
+  get #isStepProvisional(): boolean {
+    return this.#parts.ledger.summary().timeSteps.provisional !== null;
   }
 
   /** Quarantines the directory's records from record `n` on, since they don't lead to the ledger's last record. */

@@ -1,11 +1,21 @@
-import { checkUsage, type UsageLine, type UsageLines, type UsageVerdict } from '@lic/core';
+import { checkUsage, type UsageLines, type UsageVerdict } from '@lic/core';
 import { plural } from '@lic/interfaces/internal';
 import { describeActions, refusedVerb } from '@lic/protocol/internal/api';
-import { type AdminAction, adminActionOf, IncidentCount, isSelected, recordCsvHeader, recordCsvLine } from '@lic/usage';
+import {
+  type AdminAction,
+  adminActionOf,
+  IncidentCount,
+  isSelected,
+  recordCsvHeader,
+  recordCsvLine,
+  type UnchainedRecord,
+} from '@lic/usage';
+import { gapMsOf, HeldBack, type Shift } from '@lic/usage/internal';
 import { print, visible } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
 import { openRecord, type SourceOptions } from './record-source.ts';
+import { withSecondPass } from './second-pass.ts';
 import { showActions } from './show-actions.ts';
 import { showIncidents } from './show-incidents.ts';
 import { showVerdict, warnIfNotValid } from './show-verdict.ts';
@@ -51,16 +61,18 @@ export async function verifyReport(paths: readonly string[], options: VerifyOpti
 export async function reportActions(paths: readonly string[], options: SelectionOptions): Promise<number> {
   if (options.feature !== undefined) throw usageError('--acts cannot be combined with --feature.');
   const selection = parseSelection(options);
-  const acts: AdminAction[] = [];
-  const { lines, trust } = await openRecord(paths, options);
-  const verdict = await checkUsage(lines, {
-    ...trust,
-    visit: (record) => {
-      if (record?.kind !== 'act' || !isSelected(record, selection)) return;
+  const { acts, verdict } = await withSecondPass({ isRepeatable: !paths.includes('-') }, async (shifts) => {
+    const found: AdminAction[] = [];
+    const records = new HeldBack((record) => {
+      if (record.kind !== 'act' || !isSelected(record, selection)) return;
       // The record of a refusal is not listed itself, and masking would remove what it refers to.
       const action = adminActionOf(record.verb === refusedVerb ? record : (selection.mask?.(record) ?? record));
-      if (action) acts.push(action);
-    },
+      if (action) found.push(action);
+    }, shifts);
+    const { lines, trust } = await openRecord(paths, options);
+    const checked = await checkUsage(lines, { ...trust, visit: (record) => record && records.take(record, undefined) });
+    records.end();
+    return { acts: found, verdict: checked };
   });
   const described = describeActions(acts);
   if (options.json === true) print(JSON.stringify({ acts: described, record: verdictJson(verdict) }));
@@ -78,17 +90,33 @@ export interface ExportOptions extends SelectionOptions {
   readonly bom?: boolean;
 }
 
+/** A record as the servers wrote it. */
+interface Line {
+  readonly written: UnchainedRecord;
+  readonly line: string;
+}
+
 /** `lic report export [PATH…]`: writes the records as JSON Lines, byte for byte, or as CSV. */
 export async function exportReport(paths: readonly string[], options: ExportOptions): Promise<number> {
   const { format, out, json, bom } = options;
   if (bom === true && format !== 'csv') throw usageError('--bom requires --format csv.');
   if (json === true && out === undefined) throw usageError('--json requires -o FILE for the records.');
+  const isRepeatable = out !== undefined && !paths.includes('-');
+  const { records, verdict } = await withSecondPass({ isRepeatable }, (shifts) => writeRecords(paths, options, shifts));
+  if (json === true) print(JSON.stringify({ file: out, records, record: verdictJson(verdict) }));
+  else if (out !== undefined) print(`${plural(records, 'record')} written to ${out}`);
+  warnIfNotValid(verdict);
+  return exitCodeOf(verdict);
+}
+
+async function writeRecords(paths: readonly string[], options: ExportOptions, shifts?: readonly Shift[]) {
+  const { format, out, bom, from, to } = options;
   const selection = parseSelection(options);
   const { mask } = selection;
   const isOnTerminal = out === undefined && process.stdout.isTTY;
-  const textOf = (record: UsageLine, line: string): string => {
+  const textOf = (record: UnchainedRecord, { written, line }: Line): string => {
     if (format === 'csv') return recordCsvLine(mask?.(record) ?? record);
-    const text = mask === undefined ? line : JSON.stringify(mask(record));
+    const text = mask === undefined ? line : JSON.stringify(mask(written));
     return `${isOnTerminal ? visible(text) : text}\n`;
   };
   const { lines, trust } = await openRecord(paths, options);
@@ -100,19 +128,23 @@ export async function exportReport(paths: readonly string[], options: ExportOpti
       ready = '';
       await write(text);
     };
-    const visit = (record: UsageLine | undefined, line: string): void => {
-      if (record === undefined || !isSelected(record, selection)) return;
+    const add = (record: UnchainedRecord, line: Line): void => {
+      const isRoutine = record.kind === 'clock' && gapMsOf(line.written) === 0;
+      if (!isSelected(record, selection) || (format === 'csv' && isRoutine)) return;
       ready += textOf(record, line);
       records++;
     };
-    const checked = await checkUsage(eachThen(lines, flush), { ...trust, visit });
+    // A whole record in JSON Lines does not depend on real times.
+    const placed = new HeldBack(add, format === 'jsonl' && (from ?? to) === undefined ? [] : shifts);
+    const checked = await checkUsage(eachThen(lines, flush), {
+      ...trust,
+      visit: (written, line) => written && placed.take(written, { written, line }),
+    });
+    placed.end();
     await flush();
     return checked;
   });
-  if (json === true) print(JSON.stringify({ file: out, records, record: verdictJson(verdict) }));
-  else if (out !== undefined) print(`${plural(records, 'record')} written to ${out}`);
-  warnIfNotValid(verdict);
-  return exitCodeOf(verdict);
+  return { records, verdict };
 }
 
 /** Yields each batch of lines, and calls `then` after it has been consumed. */

@@ -4,7 +4,7 @@ import type { Usage } from '@lic/protocol/api';
 import { summaryTables } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { advise, CapacityReport, type SummaryTable, TablePages } from '@lic/usage';
-import { usageSummaryOf } from '@lic/usage/internal';
+import { type Shift, usageSummaryOf } from '@lic/usage/internal';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { SortColumn } from './feature-order.ts';
@@ -12,6 +12,7 @@ import { type Fields, type FigureSource, openFigures, pricesIn } from './figure-
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
 import { openRecord } from './record-source.ts';
 import { exitCodeOf, reportActions, verdictJson } from './report.ts';
+import { withSecondPass } from './second-pass.ts';
 import { showSummary } from './show-summary.ts';
 import { warnIfNotValid } from './show-verdict.ts';
 import { writeCsv } from './whole-file.ts';
@@ -46,7 +47,9 @@ export async function report(paths: readonly string[], options: ReportOptions): 
     const isDone = await quickReport(source, selection, options);
     if (isDone) return 0;
   }
-  const { usage, verdict } = await readWhole(paths, selection, options);
+  const { usage, verdict } = await withSecondPass({ isRepeatable: !paths.includes('-') }, (shifts) =>
+    readWhole(paths, { selection, shifts }, options),
+  );
   // The records that name the license, the groups and the prices may have been deleted. The summaries still know them.
   const isPartial = mayBeQuick && (verdict.first?.record ?? 1) > 1;
   const summed = isPartial && (await source.summary({ ...selection, detail: 'all' }));
@@ -85,13 +88,17 @@ async function quickReport(source: FigureSource, selection: Selection, options: 
   return true;
 }
 
-async function readWhole(paths: readonly string[], selection: Selection, options: ReportOptions) {
+async function readWhole(
+  paths: readonly string[],
+  { selection, shifts }: { readonly selection: Selection; readonly shifts: readonly Shift[] | undefined },
+  options: ReportOptions,
+) {
   const { mask } = parseSelection(options);
   const { lines, trust } = await openRecord(paths, options);
   // If the record comes from the servers, seats in use are counted up to the present. With files, nothing is known
   // after the last record.
   const nowMs = paths.length === 0 ? runtime.now() : 0;
-  const figures = new CapacityReport({ ...selection, detail: 'all', isWhole: true, nowMs });
+  const figures = new CapacityReport({ ...selection, detail: 'all', isWhole: true, nowMs }, shifts);
   let files = trust.licenses;
   let policy: string | undefined;
   const verdict = await checkUsage(lines, {

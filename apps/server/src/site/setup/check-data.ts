@@ -115,7 +115,9 @@ async function checkLog(config: ServerConfig): Promise<void> {
 /** The server continues the newest file of the usage record. */
 async function checkUsage(data: string): Promise<void> {
   const directory = usageDirectory(data);
-  const newest = (await namesIn(directory)).findLast((name) => readUsageFileName(name) !== undefined);
+  const firstOf = (name: string): number => readUsageFileName(name)?.first ?? 0;
+  const names = (await namesIn(directory)).filter((name) => firstOf(name) > 0);
+  const newest = names.sort((a, b) => firstOf(a) - firstOf(b)).at(-1);
   if (newest !== undefined) await checkAccess(join(directory, newest), R_OK | W_OK);
 }
 

@@ -33,11 +33,11 @@ export interface RecordQueriesParts extends Pick<ServerContext, 'runtime' | 'log
 export class RecordQueries {
   readonly #parts: RecordQueriesParts;
   readonly #pools;
-  readonly #peaks;
+  #peaks;
   readonly #storedUsers;
   /** Who was granted something since the record's users were last read. */
   readonly #appliedUsers = new Set<string>();
-  readonly #storedActions;
+  #storedActions;
   /** Actions that this server has applied, so that a new action shows without reading the files again. */
   readonly #appliedActions: ActPage['rows'] = [];
   #isFirstResult = true;
@@ -47,9 +47,17 @@ export class RecordQueries {
     const { runtime, ledger } = parts;
     this.#parts = parts;
     this.#pools = kept(runtime, keptMs.pools, async () => ledger.pools().filter(({ metered }) => !metered));
-    this.#peaks = kept(runtime, keptMs.history, () => this.#readPeaks());
     this.#storedUsers = kept(runtime, keptMs.users, () => this.#readUsers());
-    this.#storedActions = kept(runtime, keptMs.acts, async () =>
+    this.#peaks = this.#keptPeaks();
+    this.#storedActions = this.#keptActions();
+  }
+
+  #keptPeaks() {
+    return kept(this.#parts.runtime, keptMs.history, () => this.#readPeaks());
+  }
+
+  #keptActions() {
+    return kept(this.#parts.runtime, keptMs.acts, async () =>
       (await this.reader()).acts({ countMax: actionsMax, ...(await this.#context()) }),
     );
   }
@@ -60,6 +68,12 @@ export class RecordQueries {
       if (this.#appliedUsers.size === appliedUsersMax) break;
       if (event.kind === 'granted' || event.kind === 'borrowed') this.#appliedUsers.add(event.grant.user);
       else if (event.kind === 'consumed') this.#appliedUsers.add(event.user);
+    }
+    if (events.some(({ kind }) => kind === 'timeReset')) {
+      // They have dates of the wrong time.
+      this.#peaks = this.#keptPeaks();
+      this.#storedActions = this.#keptActions();
+      this.#appliedActions.length = 0;
     }
     if (!events.some(({ kind }) => kind === 'act')) return;
     for (const record of lines.map(({ line }) => parseUsageLine(line))) {

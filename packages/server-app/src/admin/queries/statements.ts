@@ -1,5 +1,5 @@
 import type { Statement } from '@lic/core';
-import { encodeBase64url, statementSignedBytes } from '@lic/core/internal';
+import { encodeBase64url, monthSpan, statementSignedBytes } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
@@ -36,7 +36,7 @@ export class Statements {
     const nowMs = await this.#catchUp();
     const { instance } = peers;
     const { records: record, hash } = ledger.usage();
-    const [{ licenseHash }, licenseTexts] = [ledger.summary(), ledger.licenseTexts()];
+    const [{ licenseHash, timeSteps }, licenseTexts] = [ledger.summary(), ledger.licenseTexts()];
     const held = ledger.pools().filter(({ inUse, metered }) => inUse > 0 && !metered);
     const reader = await this.#reader();
     if (reader.statement === undefined || instance === null || licenseHash === null)
@@ -45,6 +45,9 @@ export class Statements {
     const recorded = new Set(missing?.pools);
     if (missing !== undefined && held.some(({ feature, version }) => !recorded.has(`${feature} ${version}`)))
       figures.incomplete = [...new Set([...figures.incomplete, missing.reason])];
+    // The servers may still undo the step that has ended the month.
+    if ((timeSteps.provisional?.fromMs ?? Number.POSITIVE_INFINITY) < monthSpan(month).toMs)
+      figures.incomplete = [...new Set(['MONTH_NOT_OVER' as const, ...figures.incomplete])];
     if (figures.licenses.length === 0)
       figures.licenses = [{ hash: licenseHash, ids: licenseTexts.map((text) => license.readLicense(text).id) }];
     const { publicKey: key, privateKeyPem } = options.identity;

@@ -4,7 +4,7 @@ import type { UnchainedRecord } from '../records/mask.ts';
 /** The columns of a CSV export, with their meaning. The order is fixed, and new columns are added at the end. */
 export const recordCsvColumns = {
   n: 'the number of the record',
-  at: 'license time, UTC',
+  at: 'license time, UTC; the real time if a reset has undone it',
   kind: 'what happened',
   feature: 'the feature',
   version: 'the licensed version of the pool; for `denied` and `queued` the requested one',
@@ -13,9 +13,10 @@ export const recordCsvColumns = {
   host: "the user's host",
   grant: 'the id of the grant or borrow, which links its records',
   place: 'the id of the queue entry',
-  since: 'when the grant began, or the refunded units were consumed',
+  since:
+    'when the grant began, or the refunded units were consumed; for `clock` and `timeReset`, the license time before',
   until: 'when the borrow or the wait expires, if known',
-  reason: 'why it ended, or how a personal key changed',
+  reason: 'why it ended, how a personal key changed, or the kind of a step',
   note: "an administrator's note",
   code: 'the code of a denial or an incident',
   times: 'the number of identical denials',
@@ -51,5 +52,7 @@ export function recordCsvLine(record: UnchainedRecord): string {
   // A queue entry has `why` instead of `reason`.
   const values = { ...fields, ...('why' in record ? { reason: record.why } : {}), takes, takesCount };
   if (record.kind === 'personalKey') values.reason = record.change;
+  if (record.kind === 'clock' || record.kind === 'timeReset') values.since = record.from;
+  if (record.kind === 'clock') values.reason = record.step;
   return csvRow(columns.map((name) => values[name]));
 }

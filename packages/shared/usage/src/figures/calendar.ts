@@ -93,9 +93,13 @@ export class Calendar {
     });
     const week = (figureOf: (hour: number) => number) =>
       Array.from({ length: 7 }, (_, day) => Array.from({ length: 24 }, (_value, hour) => figureOf(24 * day + hour)));
-    return { mean: week((hour) => meanOf(levelMs[hour]!, this.#hourMs[hour]!)), peak: week((hour) => peaks[hour]!) };
+    return {
+      mean: week((hour) => meanOf(levelMs[hour]!, this.#hourMs[hour]!, peaks[hour]!)),
+      peak: week((hour) => peaks[hour]!),
+    };
   }
 }
 
-/** To two decimals. */
-export const meanOf = (levelMs: number, ms: number): number => (ms > 0 ? Math.round((100 * levelMs) / ms) / 100 : 0);
+/** To two decimals. Use while license time stood still counts at one moment, and must not lift a mean above the peak. */
+export const meanOf = (levelMs: number, ms: number, peak: number): number =>
+  ms > 0 ? Math.min(peak, Math.round((100 * levelMs) / ms) / 100) : 0;

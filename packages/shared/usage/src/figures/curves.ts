@@ -62,7 +62,7 @@ export function curveOf({ id, kind, totals }: Row, steps: Steps): UsageCurve['cu
   ];
   return {
     ...{ feature: id.feature, version: id.version, kind, ...(id.pool && { pool: id.pool.feature }), peak },
-    mean: levelMs.map((ms, step) => meanOf(ms, endOf(step) - startOf(step))),
+    mean: levelMs.map((ms, step) => meanOf(ms, endOf(step) - startOf(step), peak[step]!)),
     licensed: peak.map((_, step) => highestCount(totals.counts, startOf(step), endOf(step))),
     ...{ queued, denied, units },
   };

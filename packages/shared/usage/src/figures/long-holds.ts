@@ -24,7 +24,7 @@ export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): U
           kind: isBorrow ? ('borrow' as const) : ('grant' as const),
           holds: holds.length,
           overnight: holds.filter(({ sinceMs, lastMs }) => nightOf(lastMs) > nightOf(sinceMs)).length,
-          longestMs: holds.reduce((ms, { sinceMs, lastMs }) => Math.max(ms, lastMs - sinceMs), 0),
+          longestMs: holds.reduce((ms, { heldMs }) => Math.max(ms, heldMs), 0),
           blocked: blockedBy(holds),
           lastAt: instant(holds.reduce((ms, { lastMs }) => Math.max(ms, lastMs), 0)),
           rule: isBorrow

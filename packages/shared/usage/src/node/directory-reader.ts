@@ -14,6 +14,7 @@ import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { advise } from '../renewal/advise.ts';
 import { statementFigures } from '../statement/statement-figures.ts';
+import { type PlacedRecord, Timeline } from '../time/timeline.ts';
 import { recordsOf } from '../tracking/tracker-state.ts';
 import { type ChainEnds, FileChain } from './file-chain.ts';
 import { linesOfPaths } from './record-files.ts';
@@ -37,7 +38,8 @@ export interface DirectoryReader extends Required<Omit<UsageReader, 'estimate'>>
   summary(query: SummaryQuery): Promise<Usage>;
   /**
    * Visits the records of a time in order, without reading the files before it. First come the license, the policy, the
-   * grants and the waits that were in force at the start of its first file, then that file's earlier records.
+   * grants and the waits that were in force at the start of its first file, then that file's earlier records. Dates
+   * that a reset of license time has undone are corrected.
    */
   replay(query: ReplayQuery, visit: (record: UnchainedRecord) => void): Promise<void>;
 }
@@ -74,7 +76,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
       const { fromMs, toMs } = spanOf(query);
       const { nowMs, feature } = query;
       const cache = await open(query);
-      const firstMs = Date.parse(cache.files[0]?.day ?? '') || 0;
+      const firstMs = cache.firstDayMs;
       const steps = stepsOver({ fromMs: Math.max(fromMs, firstMs), toMs: Math.min(toMs, nowMs + 1) }, query.steps);
       const counted = await tally(cache, { span: steps, nowMs, bucketMs: steps.bucketMs, people: false, series: true });
       return curvesOf(counted, feature, steps);
@@ -127,7 +129,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
       return [...actions];
     },
 
-    statement: (query) => statementFigures(linesOfPaths([folder], options), query),
+    statement: (query) => statementFigures(() => linesOfPaths([folder], options), query),
 
     async prepare(query) {
       await tally(await open(query), { span: always, nowMs: 0, people: false, series: false });
@@ -172,32 +174,40 @@ async function actionsIn(path: string): Promise<readonly AdminAction[]> {
   return actions;
 }
 
-async function replay(cache: SummaryCache, query: ReplayQuery, visit: (record: UnchainedRecord) => void) {
+async function replay(cache: SummaryCache, query: ReplayQuery, visit: (record: PlacedRecord) => void) {
   const { span, features, onProgress, signal } = query;
   const names = new Set(features);
   const isWanted = (text: string): boolean => {
     const named = features === undefined ? [] : [...text.matchAll(/"feature":"([^"]*)"/g)];
     return named.length === 0 || named.some(([, name = '']) => names.has(name));
   };
-  const files = cache.files.filter(({ day = '' }) => !(Date.parse(day) >= span.toMs));
+  const count = cache.files.findLastIndex(({ day = '' }) => !(Date.parse(day) >= span.toMs)) + 1;
+  let timeline: Timeline | undefined;
+  let isPast = false;
   let startAt: number | undefined;
   let at = -1;
-  for await (const { path, summary, opening } of cache.walk()) {
+  for await (const { path, summary, opening, shifts } of cache.walk()) {
     at++;
     if ((summary?.facts.span?.toMs ?? span.fromMs) < span.fromMs) continue;
-    if (startAt === undefined) for (const record of recordsOf(await opening())) visit(record);
+    if (timeline === undefined) {
+      const state = await opening();
+      for (const record of recordsOf(state)) visit(record);
+      timeline = new Timeline(shifts, state.last);
+    } else timeline.follow(shifts);
     startAt ??= at;
-    if (at >= files.length) break;
     await visitLines(path, (texts) =>
       texts.every((text) => {
-        const record = isWanted(text) ? parseUsageLine(text) : undefined;
+        const line = isWanted(text) ? parseUsageLine(text) : undefined;
+        const record = line && timeline?.place(line);
         if (record === undefined) return true;
-        if (Date.parse(record.at) >= span.toMs) return false;
-        visit(record);
-        return true;
+        isPast = Date.parse(record.at) >= span.toMs;
+        // An outage may reach back into the time.
+        if (!isPast || record.lostMs !== undefined) visit(record);
+        return !isPast;
       }),
     );
     signal?.throwIfAborted();
-    onProgress?.((at + 1 - startAt) / (files.length - startAt));
+    if (at < count) onProgress?.((at + 1 - startAt) / (count - startAt));
+    if (isPast || (summary?.facts.span?.toMs ?? span.fromMs) >= span.toMs) break;
   }
 }

@@ -3,11 +3,14 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { parseUsageLine, readUsageFileName } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
 import { entryOf } from '../records/seat-records.ts';
+import type { Shift } from '../time/shifts.ts';
 import { DirectoryMembers, type MembersRecord, type StoredMembers } from '../tracking/directory-members.ts';
 import { storeTotals } from '../tracking/stored-totals.ts';
 import { Totals } from '../tracking/totals.ts';
 import { type InForce, initialState, stateOf, type TrackerState } from '../tracking/tracker-state.ts';
+import { shiftsOfFiles } from './file-shifts.ts';
 import { filesOf, type ReadOptions } from './record-files.ts';
 import { digestOfFile, digestOfState, Summary, summarize, visitLines } from './summary.ts';
 import { SummaryFile, stateFormatMin } from './summary-file.ts';
@@ -30,6 +33,8 @@ export interface RecordFile {
   /** Its UTC day and the number of its first record, if its name has them. */
   readonly day: string | undefined;
   readonly first: number;
+  /** The corrections of its records' dates. */
+  readonly shifts: readonly Shift[];
   /** The state before its first record. */
   opening(): Promise<TrackerState>;
   /** Undefined for the newest file, which still grows. */
@@ -65,7 +70,12 @@ export class SummaryCache {
     });
     // While a file is being compressed it exists twice, and only the plain one is complete.
     const plain = new Set(paths);
-    const files = all.filter(({ path }) => !(path.endsWith('.gz') && plain.has(path.slice(0, -'.gz'.length))));
+    const named = all.filter(({ path }) => !(path.endsWith('.gz') && plain.has(path.slice(0, -'.gz'.length))));
+    const shifts = await shiftsOfFiles(named);
+    const files = named.map((file, at) => ({
+      ...file,
+      shifts: shiftsBetween(shifts, file.first, named[at + 1]?.first),
+    }));
     // Files of another user, such as root, in a server's directory would keep the server from replacing them.
     const { uid } = await stat(dirname(paths[0]!));
     const cache = new SummaryCache(
@@ -75,6 +85,13 @@ export class SummaryCache {
     );
     await cache.#prune();
     return cache;
+  }
+
+  /** The start of the day on which the record begins; 0 if that is not known. */
+  get firstDayMs(): number {
+    const [first] = this.files;
+    const atMs = Date.parse(first?.day ?? '') + (first?.shifts.find(([n]) => n <= first.first)?.[1] ?? 0);
+    return Math.floor(atMs / dayMs) * dayMs || 0;
   }
 
   /** Yields the files in order. Stop early to leave later ones unread. */
@@ -93,7 +110,9 @@ export class SummaryCache {
   /** The sum of the summaries of all files of a month, so that a year needs twelve additions, not 365. */
   async month(month: string, summaries: readonly Summary[]): Promise<Summary> {
     const path = join(this.#folder, month);
-    const digest = sha256Hex(summaries.map(({ facts }) => `${facts.opening} ${facts.digest}`).join('\n'));
+    const digest = sha256Hex(
+      summaries.map(({ facts }) => `${facts.opening} ${facts.digest} ${facts.shifts}`).join('\n'),
+    );
     const make = async () => {
       const totals = new Totals(summaries[0]?.facts.span?.fromMs ?? Number.NEGATIVE_INFINITY);
       for (const summary of summaries) await summary.addTo(totals, { people: true, series: true });
@@ -104,18 +123,21 @@ export class SummaryCache {
     return new Summary(stored?.header.digest === digest ? stored : await make(), make);
   }
 
-  async #summaryOf({ path, name }: Listed, opening: RecordFile['opening'], openingDigest: string): Promise<Summary> {
+  async #summaryOf(file: Listed, opening: RecordFile['opening'], openingDigest: string): Promise<Summary> {
+    const { path, name } = file;
+    const shifts = digestOfShifts(file);
     const { size, mtimeMs, ctimeMs, ino } = statSync(path);
     const stamp = `${size} ${mtimeMs} ${ctimeMs} ${ino}`;
     const [target, mayWrite] = [join(this.#folder, name), this.#mayWrite];
     const isSeeded = this.#inForce !== undefined;
     const make = () =>
-      once(`${target} ${stamp} ${openingDigest}`, async () => {
-        const { facts, sections } = await summarize(path, await opening());
-        return SummaryFile.make(target, { facts: { ...facts, stamp, isSeeded }, sections, mayWrite });
+      once(`${target} ${stamp} ${openingDigest} ${shifts}`, async () => {
+        const { facts, sections } = await summarize(path, await opening(), file.shifts);
+        return SummaryFile.make(target, { facts: { ...facts, stamp, isSeeded, shifts }, sections, mayWrite });
       });
     const stored = SummaryFile.open(target);
-    if (stored?.header.opening !== openingDigest) return new Summary(await make(), make);
+    if (stored?.header.opening !== openingDigest || stored.header.shifts !== shifts)
+      return new Summary(await make(), make);
     const facts = { stamp, isSeeded: isSeeded || stored.header.isSeeded };
     if (stored.header.stamp !== stamp && stored.header.digest !== (await digestOfFile(path)))
       return new Summary(await make(), make);
@@ -128,12 +150,16 @@ export class SummaryCache {
    * The state before the oldest file. If retention has deleted the files before it, its summary still has that state.
    * Otherwise the server knows what is in force, which was so throughout unless the record has a change.
    */
-  async #firstOpening({ name, first, day }: Listed): Promise<TrackerState> {
+  async #firstOpening(file: Listed): Promise<TrackerState> {
+    const { name, first } = file;
     if (first === 1) return initialState;
     const stored = SummaryFile.open(join(this.#folder, name), stateFormatMin);
     const kept = await (stored && new Summary(stored, async () => stored).state('opening').catch(() => undefined));
     // After a gap, the state is that of records that are long gone.
-    const known = kept?.last === undefined || kept.last.n === first - 1 ? kept : undefined;
+    const follows = kept?.last === undefined || kept.last.n === first - 1;
+    // A reset may have shown since that its dates are wrong.
+    const isDated = file.shifts.every(([n]) => n >= first) || stored?.header.shifts === digestOfShifts(file);
+    const known = follows && isDated ? kept : undefined;
     if (this.#inForce === undefined || known?.licenses !== undefined || (known && stored?.header.isSeeded))
       return known ?? initialState;
     const changed = await this.#kindsIn(['license', 'policy']);
@@ -144,7 +170,7 @@ export class SummaryCache {
       members: members && (await this.#membersAtStart(members)),
       owners,
     };
-    return stateOf(unchanged, Date.parse(day ?? '') + 86_400_000);
+    return stateOf(unchanged, this.firstDayMs + dayMs);
   }
 
   /** Records have only changes, so undoing them leads from today's members to those before the oldest file. */
@@ -186,6 +212,18 @@ export class SummaryCache {
     }
   }
 }
+
+/** The shifts of the records from `first` up to `next`, including the one that is in force at the start. */
+function shiftsBetween(shifts: readonly Shift[], first: number, next = Number.POSITIVE_INFINITY): readonly Shift[] {
+  const before = shifts.findLast(([n]) => n < first);
+  return [
+    ...(before === undefined || before[1] === 0 ? [] : [before]),
+    ...shifts.filter(([n]) => n >= first && n < next),
+  ];
+}
+
+const digestOfShifts = ({ shifts }: Listed): string | undefined =>
+  shifts.length === 0 ? undefined : sha256Hex(shifts.join());
 
 const beingMade = new Map<string, Promise<SummaryFile>>();
 

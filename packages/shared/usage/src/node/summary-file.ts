@@ -7,7 +7,7 @@ import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-const format = 8;
+const format = 9;
 /** The oldest format whose states a tracker can go on from. */
 export const stateFormatMin = 7;
 /** The start of a file: the length of the header, and its checksum. */
@@ -25,6 +25,8 @@ const headerSchema = z.object({
   /** Digests of the states before and after the file. A summary is valid only after the state that it was made from. */
   opening: z.string(),
   closing: z.string(),
+  /** A digest of the corrections of its records' dates, which a later reset of license time changes. */
+  shifts: z.string().optional(),
   /** What the server knows to be in force was considered for the state before the file. */
   isSeeded: z.boolean(),
   /** The time that it covers: from the last record of the previous file to its own last record. Null: none. */

@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
-import { sha256Hex, type UsageLine } from '@lic/core';
+import { sha256Hex } from '@lic/core';
 import { parseUsageLine } from '@lic/core/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
 import { entryOf } from '../records/seat-records.ts';
+import type { Shift } from '../time/shifts.ts';
+import { type PlacedRecord, Timeline } from '../time/timeline.ts';
 import { addStored, type StoredTotals, storeTotals } from '../tracking/stored-totals.ts';
 import { Totals } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
@@ -88,13 +90,14 @@ export async function visitLines(path: string, visit: (texts: readonly string[])
 }
 
 /** Passes the records of a file to a tracker, up to the end of the tracker's time. */
-export function track(path: string, tracker: Tracker): Promise<void> {
-  return visitLines(path, (texts) => texts.every((text) => trackLine(tracker, text) !== null));
+export function track(path: string, tracker: Tracker, timeline: Timeline): Promise<void> {
+  return visitLines(path, (texts) => texts.every((text) => trackLine(tracker, timeline, text) !== null));
 }
 
 /** Returns the record, undefined if the line is none, or null if it is after the tracker's time. */
-function trackLine(tracker: Tracker, text: string): UsageLine | undefined | null {
-  const record = parseUsageLine(text);
+function trackLine(tracker: Tracker, timeline: Timeline, text: string): PlacedRecord | undefined | null {
+  const line = parseUsageLine(text);
+  const record = line && timeline.place(line);
   if (record === undefined) tracker.skip();
   else tracker.take(record);
   return tracker.isPast ? null : record;
@@ -112,15 +115,16 @@ export async function digestOfFile(path: string, visit?: (text: string) => void)
 }
 
 /** Reads a finished record file. */
-export async function summarize(path: string, opening: TrackerState) {
+export async function summarize(path: string, opening: TrackerState, shifts: readonly Shift[]) {
   const totals = new Totals(opening.last?.atMs ?? Number.NEGATIVE_INFINITY);
   const [actions, events] = [[] as AdminAction[], new Map<string, UserEvent[]>()];
   const onEvent = (user: string, event: UserEvent) => entryOf(events, user, () => []).push(event);
   const tracker = new Tracker({ span: always, totals, state: opening, onEvent });
+  const timeline = new Timeline(shifts, opening.last);
   const chain = new FileChain();
   const digest = await digestOfFile(path, (text) => {
     chain.take(text);
-    const record = trackLine(tracker, text);
+    const record = trackLine(tracker, timeline, text);
     const action = record && adminActionOf(record);
     if (action) actions.push(action);
   });

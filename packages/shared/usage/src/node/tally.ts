@@ -1,4 +1,5 @@
 import type { TimeSpan } from '../records/selection.ts';
+import { Timeline } from '../time/timeline.ts';
 import type { EventListener } from '../tracking/books.ts';
 import { Totals } from '../tracking/totals.ts';
 import { quarterMs, type Tally, Tracker } from '../tracking/tracker.ts';
@@ -33,7 +34,7 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
       await summary.addTo(totals, options);
     run = { month, summaries: [] };
   };
-  for await (const { name, path, summary, opening } of cache.walk()) {
+  for await (const { name, path, summary, opening, shifts } of cache.walk()) {
     const covered = summary?.facts.span;
     firstMs ??= covered?.fromMs;
     if (summary !== undefined && (covered?.toMs ?? span.fromMs) < span.fromMs) {
@@ -48,8 +49,9 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
       continue;
     }
     await addRun('');
-    const tracker = new Tracker({ span, totals, state: await opening(), bucketMs, isWithoutPeople, onEvent });
-    await track(path, tracker);
+    const state = await opening();
+    const tracker = new Tracker({ span, totals, state, bucketMs, isWithoutPeople, onEvent });
+    await track(path, tracker, new Timeline(shifts, state.last));
     if (summary === undefined || tracker.isPast) return tracker.end(nowMs, firstMs);
     tracker.pause();
   }

@@ -3,6 +3,8 @@ import { cutRows, figuresOf } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import { HeldBack } from '../time/held-back.ts';
+import type { Shift } from '../time/shifts.ts';
 import { Totals } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
 import { FewerSeatsByPool } from './fewer-seats.ts';
@@ -14,9 +16,18 @@ export class CapacityReport {
   readonly #query: SummaryQuery;
   readonly #tracker: Tracker;
   readonly #fewer: FewerSeatsByPool | undefined;
+  readonly #records: HeldBack;
 
-  /** Throws `BAD_MESSAGE` for an unknown time zone, or if the range ends before it begins. */
-  constructor(query: SummaryQuery) {
+  /**
+   * Throws `BAD_MESSAGE` for an unknown time zone, or if the range ends before it begins.
+   *
+   * @param shifts The corrections of license time, from the error of an earlier pass.
+   */
+  constructor(query: SummaryQuery, shifts?: readonly Shift[]) {
+    this.#records = new HeldBack((record) => {
+      this.#tracker.take(record);
+      this.#fewer?.take(record);
+    }, shifts);
     this.#query = query;
     this.span = spanOf(query);
     this.#tracker = new Tracker({ span: this.span, totals: new Totals(this.span.fromMs) });
@@ -25,12 +36,16 @@ export class CapacityReport {
 
   /** Adds the next record. Pass all records in order, including those before the time range. */
   take(record: UnchainedRecord): void {
-    this.#tracker.take(record);
-    this.#fewer?.take(record);
+    this.#records.take(record, undefined);
   }
 
-  /** Finishes the report. Call it once, after the last record. */
+  /**
+   * Finishes the report. Call it once, after the last record.
+   *
+   * @throws `USAGE_RECORD_UNREADABLE` if a reset of license time has undone over 100 000 records.
+   */
   end(): Usage {
+    this.#records.end();
     const figures = figuresOf(this.#tracker.end(this.#query.nowMs), this.span, this.#query);
     this.#fewer?.addTo(figures);
     return this.#query.isWhole === true ? figures : cutRows(figures);

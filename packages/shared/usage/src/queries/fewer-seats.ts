@@ -1,8 +1,8 @@
 import type { Usage } from '@lic/protocol/api';
-import type { UnchainedRecord } from '../records/mask.ts';
 import { entryOf, poolKey } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { SeatReplay } from '../renewal/seat-replay.ts';
+import type { PlacedRecord } from '../time/timeline.ts';
 import { servingRows } from '../tracking/terms.ts';
 
 /** The parameter `fewer` of a summary. It replays only grants, with fewer seats than each pool had at the time. */
@@ -16,8 +16,9 @@ export class FewerSeatsByPool {
     this.#fewer = fewer;
   }
 
-  take(record: UnchainedRecord): void {
+  take(record: PlacedRecord): void {
     const atMs = Date.parse(record.at);
+    if (record.lostMs !== undefined) for (const replay of this.#pools.values()) replay.lose(record.lostMs, atMs);
     if (!(atMs < this.#span.toMs)) return;
     if (record.kind === 'license') this.#followVersions(record.files);
     // The record of the license follows those of its moves.

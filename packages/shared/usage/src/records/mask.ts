@@ -26,7 +26,7 @@ export function createMask(secret: string): (record: UnchainedRecord) => Unchain
   return (record) => {
     const shown = Object.fromEntries(Object.entries(record).filter(([name]) => !revealing.includes(name)));
     const user = 'user' in record ? { user: pseudonym('user', record.user ?? '') } : {};
-    const from = 'from' in record ? { from: pseudonym('user', record.from ?? '') } : {};
+    const from = record.kind === 'seatNamed' && 'from' in record ? { from: pseudonym('user', record.from ?? '') } : {};
     const host = 'host' in record ? { host: pseudonym('host', record.host ?? '') } : {};
     const by = 'by' in record ? { by: pseudonym('user', record.by) } : {};
     const name = 'name' in record ? { name: pseudonym('user', record.name) } : {};

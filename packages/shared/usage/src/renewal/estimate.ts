@@ -1,8 +1,8 @@
 import type { Query } from '@lic/protocol';
 import type { Estimate, FeatureUse, Usage } from '@lic/protocol/api';
 import type { DemandModel } from '../figures/demand-model.ts';
-import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import type { PlacedRecord } from '../time/timeline.ts';
 import { causeOf } from '../tracking/denials.ts';
 import { Gauges } from '../tracking/gauges.ts';
 import { rowKey } from '../tracking/terms.ts';
@@ -59,8 +59,11 @@ export class SeatEstimate {
   }
 
   /** Adds the next record. Begin with the license, the grants and the waits that were in force at the start. */
-  take(record: UnchainedRecord): void {
+  take(record: PlacedRecord): void {
     const atMs = Date.parse(record.at);
+    if (record.lostMs !== undefined)
+      for (const { replays } of this.#pools.values())
+        for (const replay of replays.values()) replay.lose(record.lostMs, atMs);
     this.#gauges.followTo(atMs);
     if (record.kind === 'license') this.#gauges.reload(record.files, atMs);
     else if ('inUse' in record) {

@@ -12,6 +12,7 @@ export interface Wish {
 
 interface Waiting extends Wish {
   readonly sinceMs: number;
+  lostMs: number;
 }
 
 /** A request that gets some of the added seats. It has them until its real grant begins, at most until `untilMs`. */
@@ -77,9 +78,9 @@ export class SeatReplay {
     if (isEnd(record)) this.#undelay(record.grant, atMs);
     else if (isStart(record)) {
       const place = ('place' in record && record.place) || '';
-      const { sinceMs = atMs } = this.#queue.get(place) ?? {};
+      const { sinceMs = atMs, lostMs = 0 } = this.#queue.get(place) ?? {};
       const { user, host, feature } = record;
-      const wish = { user, host, feature, count: (record.takes ?? record).count, sinceMs };
+      const wish = { user, host, feature, count: (record.takes ?? record).count, sinceMs, lostMs };
       this.#queue.delete(place);
       this.#guests.delete(place);
       this.#guests.delete(keyOf(record));
@@ -95,7 +96,7 @@ export class SeatReplay {
 
   queued(place: string, wish: Wish, atMs: number): void {
     this.#advanceTo(atMs);
-    this.#queue.set(place, { ...wish, sinceMs: atMs });
+    this.#queue.set(place, { ...wish, sinceMs: atMs, lostMs: 0 });
     this.#serve(atMs);
   }
 
@@ -114,6 +115,18 @@ export class SeatReplay {
     this.#advanceTo(atMs);
     if (this.#guests.has(keyOf(wish)) || this.#queue.size > 0 || !this.#fits(wish)) return;
     this.#guests.set(keyOf(wish), { count: wish.count, sinceMs: atMs, untilMs: atMs + this.#holdTimes.sampleMs(atMs) });
+  }
+
+  /** Leaves the lost time before a record out of the waits that last through it. */
+  lose(lostMs: number, atMs: number): void {
+    const { fromMs, toMs } = this.#options.span;
+    const endMs = Math.min(atMs, toMs);
+    const startMs = Math.min(atMs - Math.max(0, lostMs), endMs);
+    this.#advanceTo(startMs);
+    if (endMs < fromMs || (lostMs < 0 && atMs >= toMs)) return;
+    const inSpanMs = lostMs < 0 ? lostMs : endMs - Math.max(startMs, fromMs);
+    for (const wait of [...this.#delayed.values(), ...this.#queue.values()]) wait.lostMs += inSpanMs;
+    for (const guest of this.#guests.values()) guest.untilMs += Math.max(0, lostMs);
   }
 
   /** Ends the waits that still last. */
@@ -163,8 +176,8 @@ export class SeatReplay {
     this.#countWait(wait, atMs);
   }
 
-  #countWait({ user, sinceMs }: Waiting, atMs: number): void {
-    const waitedMs = atMs - Math.max(sinceMs, this.#options.span.fromMs);
+  #countWait({ user, sinceMs, lostMs }: Waiting, atMs: number): void {
+    const waitedMs = atMs - Math.max(sinceMs, this.#options.span.fromMs) - lostMs;
     if (waitedMs <= 0) return;
     this.#people.add(user);
     this.#totals.waits++;

@@ -1,3 +1,6 @@
+import { parseUsageLine } from '@lic/core/internal';
+import { gapMsOf } from '../time/shifts.ts';
+
 /** The start of a line as servers write it, unless it begins a file: its time, kind and pool. */
 const lineStart = /^\{"n":\d+,"at":"([^"]+)","kind":"(\w+)"(?:,"grant":"\w+")?(,"feature":"[^"]+","version":"[^"]+")?/;
 const takes = /"takes":\{[^}]*\}/;
@@ -22,10 +25,15 @@ export class EarlierLines {
     const [, at, kind = '', pool] = lineStart.exec(text) ?? [];
     if (at === undefined || at >= this.#monthStart) return false;
     let key = '';
-    if (!irrelevantKinds.has(kind)) {
+    if (kind === 'clock') {
+      const record = parseUsageLine(text);
+      if (record === undefined || gapMsOf(record) !== 0) return false;
+      key = kind;
+    } else if (!irrelevantKinds.has(kind)) {
       // A record of overdraft does not say how much of it is in use.
       const statesUse = kind === 'consumed' ? !text.includes('"overdraft":') : text.includes('"inUse":');
-      if (pool === undefined || !statesUse) return false;
+      // Each borrow counts through an outage until its own expiry.
+      if (pool === undefined || !statesUse || text.includes('"grant":"b')) return false;
       key = kind + pool + (takes.exec(text)?.[0] ?? '');
     }
     this.#last.delete(key);

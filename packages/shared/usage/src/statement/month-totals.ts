@@ -1,9 +1,11 @@
-import { compareVersions, type Statement, type UsageLine } from '@lic/core';
+import { compareVersions, type Statement } from '@lic/core';
 import { monthSpan } from '@lic/core/internal';
 import { entryOf, isStart, poolKey, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
-import { IncidentCount } from '../tracking/incidents.ts';
+import { type Gap, isOutage, type PlacedRecord } from '../time/timeline.ts';
+import { BorrowedSeats } from './borrowed-seats.ts';
 import { LicensedCounts } from './licensed-counts.ts';
+import { MonthIncidents } from './month-incidents.ts';
 import { SeatTotals } from './seat-totals.ts';
 import { UnitTotals } from './unit-totals.ts';
 
@@ -19,7 +21,8 @@ export class MonthTotals {
   /** Pools that began with the seats of another version, so that none of their records can be missing. */
   readonly #newVersions = new Set<string>();
   readonly #units = new Map<string, UnitTotals>();
-  readonly #incidents = new IncidentCount();
+  readonly #borrowed = new BorrowedSeats();
+  readonly #incidents: MonthIncidents;
   readonly #recoveries: Totals['recoveryLog'] = [];
   readonly #licenses = new Map<string, string[]>();
   #counts: LicensedCounts | undefined;
@@ -29,6 +32,7 @@ export class MonthTotals {
 
   constructor(month: string) {
     this.#span = monthSpan(month);
+    this.#incidents = new MonthIncidents(this.#span);
   }
 
   /** The pools of seats that have a record. */
@@ -36,12 +40,15 @@ export class MonthTotals {
     return [...this.#seats.keys()];
   }
 
-  take(record: UsageLine, atMs: number): void {
-    const { fromMs, toMs } = this.#span;
+  take(record: PlacedRecord, atMs: number): void {
+    const { toMs } = this.#span;
+    const { lostMs = 0 } = record;
+    if (lostMs > 0) this.leaveOut({ fromMs: atMs - lostMs, toMs: atMs, isOutage: isOutage(record) });
+    if (lostMs < 0 && atMs < toMs) for (const pool of this.#seats.values()) pool.stall(atMs, -lostMs, this.#counts);
+    this.#incidents.take(record, atMs);
     if ('inUse' in record) this.#takeSeats(record, atMs);
     else if (record.kind === 'license') this.#takeLicense(record, atMs);
     else if (record.kind === 'recovered') this.#recoveries.push({ at: record.at, lastUseAt: this.#lastUseAt });
-    else if (record.kind === 'incident' && atMs >= fromMs && atMs < toMs) this.#incidents.take(record);
     else if (record.kind === 'consumed' || record.kind === 'unconsumed') {
       this.#lastUseAt = record.at;
       if (atMs >= toMs) return;
@@ -51,6 +58,15 @@ export class MonthTotals {
         this.#counts,
       );
     }
+  }
+
+  /** Leaves out a time in which no server ran. Through an outage, borrowed seats count until they expire. */
+  leaveOut(gap: Gap): void {
+    const { fromMs } = gap;
+    const toMs = Math.min(gap.toMs, this.#span.toMs);
+    if (toMs <= fromMs) return;
+    for (const [key, pool] of this.#seats)
+      pool.leaveOut(gap.isOutage ? this.#borrowed.levels(key, fromMs, toMs) : [[fromMs, 0]], toMs, this.#counts);
   }
 
   /** Call it once. Seats that are still held count until `endMs`. */
@@ -63,7 +79,7 @@ export class MonthTotals {
       units: units.filter(({ used }) => used !== 0).sort(byPool),
       recoveries: this.#recoveries.filter(({ at }) => Date.parse(at) >= fromMs && Date.parse(at) < toMs).length,
       recoveryLog: this.#recoveries,
-      incidents: this.#incidents.all.map(({ code, times }) => ({ code, times })),
+      incidents: this.#incidents.all,
       licenses: [...this.#licenses].map(([hash, ids]) => ({ hash, ids })),
     };
   }
@@ -83,10 +99,12 @@ export class MonthTotals {
     if (isStart(record)) this.#lastUseAt = record.at;
     if (pool.firstMs >= this.#span.fromMs && !this.#newVersions.has(key))
       this.lacksEarlierGrants ||= pool.wasInUse || ('since' in record && Date.parse(record.since) < pool.firstMs);
-    if (atMs < this.#span.toMs) pool.take(record, atMs, this.#counts);
+    if (atMs >= this.#span.toMs) return;
+    pool.take(record, atMs, this.#counts);
+    this.#borrowed.take(record);
   }
 
-  #takeLicense({ files, licenseHash }: Extract<UsageLine, { kind: 'license' }>, atMs: number): void {
+  #takeLicense({ files, licenseHash }: Extract<PlacedRecord, { kind: 'license' }>, atMs: number): void {
     const { fromMs, toMs } = this.#span;
     // A later license is named only if the record of the month's own license was deleted.
     if (atMs >= toMs && this.#licenses.size > 0) return;

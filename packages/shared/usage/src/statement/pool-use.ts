@@ -17,6 +17,11 @@ export class PoolUse {
     this.#inUse = inUse;
   }
 
+  /** Accounts for time that passed while license time stood at `atMs`. */
+  stall(atMs: number, ms: number): void {
+    if (atMs >= this.#span.fromMs && atMs < this.#span.toMs) this.total.seatMs += this.#inUse * ms;
+  }
+
   /** Accounts for the time up to `atMs`, during which nothing changed. */
   advanceTo(atMs: number): void {
     const fromMs = Math.max(this.#sinceMs ?? atMs, this.#span.fromMs);

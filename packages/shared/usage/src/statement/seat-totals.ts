@@ -2,6 +2,8 @@ import type { Statement } from '@lic/core';
 import { stepCount } from '@lic/core/internal';
 import { isStart, poolKey, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import type { Placement } from '../time/timeline.ts';
+import type { BorrowedSeats } from './borrowed-seats.ts';
 import type { LicensedCounts } from './licensed-counts.ts';
 import { PoolUse } from './pool-use.ts';
 
@@ -30,11 +32,33 @@ export class SeatTotals {
     this.wasInUse = !isStart(first) || first.inUse > count;
   }
 
-  take(record: SeatRecord, atMs: number, counts: LicensedCounts | undefined): void {
+  take(record: SeatRecord & Placement, atMs: number, counts: LicensedCounts | undefined): void {
+    // The record has the count of its license time, which may have been wrong.
+    const real = record.writtenMs === undefined ? undefined : counts?.countAt(poolKey(this.#pool), atMs);
+    this.#change(atMs, record.inUse, counts);
+    this.setCount(atMs, real ?? record.seats ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Counts only the given levels until `toMs`, since no server ran. */
+  leaveOut(levels: ReturnType<BorrowedSeats['levels']>, toMs: number, counts: LicensedCounts | undefined): void {
+    const inUse = this.#inUse;
+    for (const [atMs, seats] of [...levels, [toMs, inUse] as const]) {
+      const fromMs = Math.max(atMs, this.#sinceMs);
+      this.#change(fromMs, Math.min(seats, inUse), counts);
+      this.setCount(fromMs, undefined);
+    }
+  }
+
+  /** Counts time that passed while license time stood at `atMs`. */
+  stall(atMs: number, ms: number, counts: LicensedCounts | undefined): void {
     this.advanceTo(atMs, counts);
-    this.#use.take(atMs, record.inUse);
-    this.#inUse = record.inUse;
-    this.setCount(atMs, record.seats ?? Number.POSITIVE_INFINITY);
+    for (const use of [this.#use, this.#overdraft]) use.stall(atMs, ms);
+  }
+
+  #change(atMs: number, inUse: number, counts: LicensedCounts | undefined): void {
+    this.advanceTo(atMs, counts);
+    this.#use.take(atMs, inUse);
+    this.#inUse = inUse;
   }
 
   /** Follows the licensed count, which also changes between the pool's records. */

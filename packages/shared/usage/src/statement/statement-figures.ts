@@ -1,11 +1,15 @@
 import type { Statement, UsageLine, UsageLines } from '@lic/core';
 import { hashesOf, incompleteReasons, monthSpan, parseUsageLine } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { openEndMsMax } from '../time/open-end.ts';
+import { type Shift, ShiftFinder } from '../time/shifts.ts';
+import { Timeline } from '../time/timeline.ts';
 import { EarlierLines } from './earlier-lines.ts';
 import { MonthTotals } from './month-totals.ts';
 
 type Missing = 'RECORDS_DELETED' | 'RECORDS_DAMAGED';
 type Position = Statement['head'];
+type Lines = AsyncIterable<UsageLines> | Iterable<UsageLines>;
 
 /** A month, and what the server knows without its files. */
 export interface StatementQuery {
@@ -33,7 +37,11 @@ const monthSettlesMs = 120_000;
 /** Records without a break in their hash chain. */
 interface Run {
   readonly totals: MonthTotals;
-  readonly firstMs: number;
+  readonly finder: ShiftFinder;
+  readonly timeline: Timeline;
+  firstMs?: number;
+  /** Whether the servers log their running time. */
+  hasClock?: boolean;
   /** Why there are no records before it; undefined if it begins with record 1. */
   readonly reason: Missing | undefined;
   after: Position;
@@ -42,25 +50,36 @@ interface Run {
 }
 
 /**
- * Computes a month's figures in one pass. Files can be edited, but the ledger's hash can't, so only the unbroken run of
+ * Computes a month's figures. Files can be edited, but the ledger's hash can't, so only the unbroken run of
  * records that ends with `query.newest` counts. Every line is hashed for that, but few before the month are parsed.
  *
+ * @param lines Read once, and a second time if license time was reset. Pass a function if they can't be iterated twice.
  * @throws `STATEMENT_UNAVAILABLE` if that run has nothing about the month.
  */
-export async function statementFigures(
-  lines: AsyncIterable<UsageLines> | Iterable<UsageLines>,
-  query: StatementQuery,
-): Promise<StatementFigures> {
-  const { month, newest, nowMs } = query;
+export async function statementFigures(lines: Lines | (() => Lines), query: StatementQuery): Promise<StatementFigures> {
+  const { month, nowMs } = query;
+  if (nowMs < monthSpan(month).fromMs)
+    throw unavailable(`${month} has not begun: license time is ${new Date(nowMs).toISOString()}.`);
+  const read = (shifts: readonly Shift[]) => runOf(typeof lines === 'function' ? lines() : lines, query, shifts);
+  const run = await read([]);
+  // Only a reset that the hashes confirm may move records.
+  const { shifts } = run.finder;
+  return figuresOf(shifts.length === 0 ? run : await read(shifts), query);
+}
+
+async function runOf(lines: Lines, { month, newest }: StatementQuery, shifts: readonly Shift[]): Promise<Run> {
   const { fromMs, toMs } = monthSpan(month);
-  if (nowMs < fromMs) throw unavailable(`${month} has not begun: license time is ${new Date(nowMs).toISOString()}.`);
   let run: Run | undefined;
   let previous: string | undefined;
   let isFirst = true;
   const earlier = new EarlierLines(fromMs);
   const take = (into: Run, record: UsageLine): void => {
-    const atMs = Date.parse(record.at);
-    into.totals.take(record, atMs);
+    const placed = into.timeline.place(record);
+    const atMs = Date.parse(placed.at);
+    into.finder.take(record);
+    into.totals.take(placed, atMs);
+    into.firstMs ??= atMs;
+    into.hasClock ||= record.kind === 'clock';
     into.lastMs = atMs;
     if (atMs < toMs) into.head = { record: record.n, hash: record.hash };
     if (atMs < fromMs) into.after = into.head;
@@ -69,7 +88,7 @@ export async function statementFigures(
     for (const text of texts) {
       const chained = previous === undefined ? undefined : hashesOf(previous, text);
       const isChained = run !== undefined && chained !== undefined && chained.found === chained.expected;
-      if (isChained && chained.found !== newest.hash && earlier.keep(text)) {
+      if (isChained && chained.found !== newest.hash && !run?.timeline.isShifted && earlier.keep(text)) {
         previous = chained.found;
         continue;
       }
@@ -80,13 +99,13 @@ export async function statementFigures(
       if (record === undefined || after === undefined || hashes?.expected !== record.hash) run = undefined;
       else {
         if (run === undefined || after !== previous) {
-          const atMs = Date.parse(record.at);
           const start = { record: record.n - 1, hash: after };
           const reason = record.n === 1 ? undefined : isFirst ? 'RECORDS_DELETED' : 'RECORDS_DAMAGED';
-          run = { totals: new MonthTotals(month), firstMs: atMs, reason, after: start, head: start, lastMs: atMs };
+          const time = { finder: new ShiftFinder(), timeline: new Timeline(shifts), lastMs: 0 };
+          run = { totals: new MonthTotals(month), ...time, reason, after: start, head: start };
         }
         take(run, record);
-        if (record.hash === newest.hash) return figuresOf(run, query);
+        if (record.hash === newest.hash) return run;
       }
       previous = record?.hash;
       isFirst = false;
@@ -96,7 +115,8 @@ export async function statementFigures(
   );
 }
 
-function figuresOf({ totals, firstMs, lastMs, reason, after, head }: Run, { month, nowMs }: StatementQuery) {
+function figuresOf(run: Run, { month, nowMs }: StatementQuery) {
+  const { totals, lastMs, firstMs = lastMs, hasClock, reason, after, head } = run;
   const { fromMs, toMs } = monthSpan(month);
   const from = new Date(Math.max(fromMs, firstMs)).toISOString();
   if (firstMs >= toMs) {
@@ -104,6 +124,7 @@ function figuresOf({ totals, firstMs, lastMs, reason, after, head }: Run, { mont
     throw unavailable(`This server has no usage record of ${month}: its record begins at ${from}.${more}`);
   }
   const endMs = Math.min(toMs, Math.max(lastMs, nowMs));
+  if (hasClock && nowMs - lastMs > openEndMsMax) totals.leaveOut({ fromMs: lastMs, toMs: endMs, isOutage: true });
   const incomplete: Statement['incomplete'] = [];
   if (lastMs < toMs && nowMs < toMs + monthSettlesMs) incomplete.push('MONTH_NOT_OVER');
   if (reason !== undefined && (firstMs >= fromMs || totals.lacksEarlierGrants)) incomplete.push(reason);

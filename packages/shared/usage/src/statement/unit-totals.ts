@@ -1,10 +1,11 @@
-import type { Statement, UsageLine } from '@lic/core';
+import type { Statement } from '@lic/core';
 import { periodStartMs } from '@lic/core/internal';
 import { poolKey } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import type { PlacedRecord } from '../time/timeline.ts';
 import type { LicensedCounts } from './licensed-counts.ts';
 
-type UnitRecord = Extract<UsageLine, { kind: 'consumed' | 'unconsumed' }>;
+type UnitRecord = Extract<PlacedRecord, { kind: 'consumed' | 'unconsumed' }>;
 
 /** A month's use of one metered feature, and the part of it that was above the licensed count. */
 export class UnitTotals {
@@ -36,12 +37,14 @@ export class UnitTotals {
   #consume(record: UnitRecord & { kind: 'consumed' }, atMs: number, counts: LicensedCounts | undefined): void {
     this.#successor = undefined;
     this.#followLicense(atMs, counts);
-    if (record.overdraft !== true) {
+    // The record may be about the period of a wrong license time.
+    const isMoved = record.writtenMs !== undefined && this.#periodMs !== undefined;
+    if (!isMoved && record.overdraft !== true) {
       this.#left = record.left;
       return;
     }
-    const left = Math.min(this.#left, record.count - 1);
-    if (atMs >= this.#span.fromMs) this.row.overdraft += record.count - Math.max(0, left);
+    const left = isMoved ? this.#left : Math.min(this.#left, record.count - 1);
+    if (atMs >= this.#span.fromMs) this.row.overdraft += Math.max(0, record.count - Math.max(0, left));
     this.#left = left - record.count;
   }
 

@@ -4,6 +4,7 @@ import { figuresOf } from '../figures/usage-figures.ts';
 import { Zone } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { RecordSelection } from '../records/selection.ts';
+import { HeldBack } from '../time/held-back.ts';
 import type { Incidents } from '../tracking/incidents.ts';
 import { Totals, type Wait } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
@@ -89,6 +90,7 @@ export interface SummaryOptions extends RecordSelection {
 export class UsageReport {
   readonly #options: SummaryOptions;
   readonly #tracker: Tracker;
+  readonly #records = new HeldBack((record) => this.#tracker.take(record));
 
   constructor(options: SummaryOptions) {
     this.#options = options;
@@ -97,7 +99,7 @@ export class UsageReport {
 
   /** Adds the next record. Records before the selected period count too, since their seats may be held in it. */
   take(record: UnchainedRecord): void {
-    this.#tracker.take(record);
+    this.#records.take(record, undefined);
   }
 
   /**
@@ -105,8 +107,11 @@ export class UsageReport {
    *
    * @param nowMs The time up to which the record is known to be complete, in UTC milliseconds. Default: the time of the
    * last record.
+   * @throws `USAGE_RECORD_UNREADABLE` if a reset of license time has undone over 100 000 records. `directoryReader` has no
+   * such limit.
    */
   end(nowMs = 0): UsageSummary {
+    this.#records.end();
     const { span, features, per } = this.#options;
     const options = { per, features: features && [...features], detail: 'all' } as const;
     return usageSummaryOf(figuresOf(this.#tracker.end(nowMs), span, options));

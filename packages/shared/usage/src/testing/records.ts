@@ -70,7 +70,7 @@ export class Story {
     let [hash, lastMs, file] = [chainStart, 0, ''];
     for (const { n, ...record } of this.records) {
       const atMs = Date.parse(record.at);
-      const isFirst = beginsUsageFile(n, atMs, lastMs);
+      const isFirst = beginsUsageFile(n, atMs, lastMs) || record.kind === 'timeReset';
       if (isFirst) file = pathOf(usageFileName(n, atMs));
       const chained = chainRecord(hash, { n, ...(isFirst && { after: hash }), ...record });
       files.set(file, `${files.get(file) ?? ''}${chained.line}\n`);

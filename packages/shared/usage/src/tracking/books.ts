@@ -4,6 +4,7 @@ import { entryOf } from '../records/seat-records.ts';
 import { DirectoryMembers, type MembersRecord } from './directory-members.ts';
 import type { Gauge } from './gauge.ts';
 import { Gauges } from './gauges.ts';
+import { type LostTime, noLostTime } from './lost-time.ts';
 import { policyOf } from './terms.ts';
 import type { Person, Totals, Use } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
@@ -21,10 +22,13 @@ export class Books {
   /** Both are undefined before the time of the report, and if the report needs nothing about people. */
   totals: Totals | undefined;
   onEvent: EventListener | undefined;
+  /** Since the start of the record. */
+  lost: LostTime;
 
   constructor(state: TrackerState) {
     this.gauges = new Gauges(state.gauges);
     this.members = new DirectoryMembers(state.members);
+    this.lost = state.lost ?? noLostTime;
     this.setPolicy(state.policy);
   }
 

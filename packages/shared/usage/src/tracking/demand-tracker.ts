@@ -1,8 +1,10 @@
 import type { UnchainedRecord } from '../records/mask.ts';
+import type { Placement } from '../time/timeline.ts';
 import type { Books } from './books.ts';
 import { causeOf, reasonOf } from './denials.ts';
 import type { Gauge } from './gauge.ts';
 import { seatsOf } from './holdings.ts';
+import { type LostTime, stamped } from './lost-time.ts';
 import { addTo, type Shortfall } from './needs.ts';
 import { type Payer, Refunds } from './refunds.ts';
 import { addDenials, addHost } from './totals.ts';
@@ -14,6 +16,11 @@ type Denial = Pick<Kind<'denied'>, 'at' | 'code' | 'feature' | 'count' | 'user' 
   readonly version?: string | undefined;
   readonly times?: number;
 };
+
+interface Moment {
+  readonly atMs: number;
+  readonly lost: LostTime;
+}
 
 interface Waiting {
   readonly record: QueuedRecord;
@@ -57,11 +64,16 @@ export class DemandTracker {
     const gauge = this.#wanted(record, atMs);
     this.#leave(record.place, atMs);
     const { pool } = gauge;
-    const { need, endMs } = pool.unmet.take(clientOf(record, pool), atMs) ?? addShortRequest(record, gauge, atMs);
+    const { lost } = this.#books;
+    const { need, endMs } =
+      pool.unmet.take(clientOf(record, pool), atMs) ?? addShortRequest(record, gauge, { atMs, lost });
     // The count may have risen since the first attempt.
     const lacking = Math.max(1, need - capacityOf(pool));
     const shortfall = { need: capacityOf(pool) + lacking, lacking };
-    this.#join({ record, gauge, seats: seatsAsked(record, gauge), shortfall, endMs }, atMs);
+    this.#join(
+      { record: stamped(record, lost.seatsMs), gauge, seats: seatsAsked(record, gauge), shortfall, endMs },
+      atMs,
+    );
     gauge.note(atMs);
     pool.note(atMs, need);
   }
@@ -92,8 +104,8 @@ export class DemandTracker {
     const entry = this.#leave(place, atMs);
     const use = entry && this.#books.useOf(entry.gauge, entry.record);
     if (entry === undefined || use === undefined) return;
-    const { at, feature, version, count, user, host } = entry.record;
-    const waitedMs = atMs - Date.parse(at);
+    const { at, feature, version, count, user, host, lostAtMs = 0 } = entry.record;
+    const waitedMs = atMs - Date.parse(at) - (this.#books.lost.seatsMs - lostAtMs);
     use.waits++;
     use.waitedMs += waitedMs;
     use.need = Math.max(use.need, entry.shortfall.need);
@@ -127,14 +139,16 @@ export class DemandTracker {
     onEvent?.(user, { ...event, ...reasonOf(denial, gauge.pool, policy) });
   }
 
-  consume(record: Kind<'consumed'>, atMs: number): void {
-    const { at, feature, version, count, user, host, left } = record;
+  consume(record: Kind<'consumed'> & Placement, atMs: number): void {
+    const { at, feature, version, count, user, host, left, writtenMs } = record;
     const gauge = this.#books.gauges.meter({ feature, version }, atMs);
     this.#addUnits(gauge, count, record, atMs);
     gauge.usedMs = atMs;
     const { licensed } = gauge.count;
     // `left` also covers records that are missing, but it stays 0 in an overdraft.
-    if (licensed) gauge.level = left > 0 ? Math.max(0, licensed - left) : Math.max(gauge.level, licensed);
+    // It says nothing about the real period if license time was wrong.
+    if (licensed && writtenMs === undefined)
+      gauge.level = left > 0 ? Math.max(0, licensed - left) : Math.max(gauge.level, licensed);
     gauge.note(atMs);
     this.#refunds.note(record, this.#books.policy?.groupsOf(user) ?? [], atMs);
     const use = this.#books.useOf(gauge, record);
@@ -152,6 +166,14 @@ export class DemandTracker {
     for (const place of this.#queue.keys()) this.endWait(place, 'waiting', atMs);
   }
 
+  /** Nobody waits while no server runs. Returns the function that ends that time. */
+  suspend(atMs: number): (endMs: number) => void {
+    for (const entry of this.#queue.values()) changeQueue(entry, -1, atMs);
+    return (endMs) => {
+      for (const entry of this.#queue.values()) changeQueue(entry, 1, endMs);
+    };
+  }
+
   /** Forgets who waits at a gap in the record. */
   forget(atMs: number): void {
     for (const place of this.#queue.keys()) this.#leave(place, atMs);
@@ -165,7 +187,7 @@ export class DemandTracker {
       one.advanceTo(atMs);
       if (one.series !== undefined) one.series.at(atMs).denied += times;
     }
-    const { need } = waited?.shortfall ?? deniedRequest(denial, gauge, atMs);
+    const { need } = waited?.shortfall ?? deniedRequest(denial, gauge, { atMs, lost: this.#books.lost });
     if (pool.totals !== undefined) addTo(pool.totals.needs.denials, need, times);
     pool.note(atMs, need);
     return need;
@@ -207,19 +229,20 @@ const clientOf = ({ user, host }: Pick<Denial, 'user' | 'host'>, { terms }: Gaug
   terms.isNamed === true ? user : `${user}\n${host}`;
 
 /** The request behind a denial: the one that its client repeats, or else a new one. */
-function deniedRequest(denial: Denial, gauge: Gauge, atMs: number): Unmet {
+function deniedRequest(denial: Denial, gauge: Gauge, now: Moment): Unmet {
+  const { atMs } = now;
   const { user, times = 1 } = denial;
   const { unmet, totals, parallelJobs } = gauge.pool;
   const client = clientOf(denial, gauge.pool);
   const earlier = unmet.take(client, atMs);
-  const request = earlier ?? addShortRequest(denial, gauge, atMs);
+  const request = earlier ?? addShortRequest(denial, gauge, now);
   unmet.deny(client, request, atMs);
   if (totals !== undefined && parallelJobs.has(user)) totals.needs.unclearRetries += earlier ? times : times - 1;
   return request;
 }
 
 /** Counts a new request that gets no seat at once, and assumes a hold for it. */
-function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, atMs: number): Unmet {
+function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, { atMs, lost }: Moment): Unmet {
   const { totals, terms, shortages, unmet } = gauge.pool;
   const seats = seatsAsked(request, gauge);
   const [need, endMs] = [needOf(gauge.pool, Math.max(1, seats), atMs), atMs + gauge.holdTimes.sampleMs(atMs)];
@@ -227,7 +250,7 @@ function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, 
   // No checkin frees a named seat or a unit.
   if (totals !== undefined && terms.isNamed !== true && terms.kind !== 'metered') {
     totals.needs.addRequest(need, seats, atMs);
-    shortages.add(request.user, atMs);
+    shortages.add(request.user, atMs, lost);
   }
   return { need, endMs };
 }

@@ -39,6 +39,8 @@ export class Gauge implements Reading {
   readonly owners = new Set<string>();
   /** The time of the pool's first record, or of its first after a gap. */
   knownMs: number | undefined;
+  /** The lost time before it. */
+  knownLostMs = 0;
   /** The time of the pool's latest record. */
   changedMs = 0;
   /** When seats were last taken or returned, or units used; 0 if never. */
@@ -50,6 +52,8 @@ export class Gauge implements Reading {
    * missing. Shares are measured by it, so they never add up to more than the pool's use.
    */
   shareClockMs = 0;
+  /** The time that this tracker has counted while license time stood still. */
+  stalledMs = 0;
   /** Undefined while the time is before that of the report. */
   totals: RowTotals | undefined;
   series: SeriesWriter | undefined;
@@ -90,6 +94,16 @@ export class Gauge implements Reading {
     this.#count(atMs);
   }
 
+  /** Counts time that passed while license time stood at `atMs`. Call it for a pool, which includes its features. */
+  stall(atMs: number, ms: number): void {
+    const all = [this, ...this.members];
+    for (const gauge of all) gauge.advanceTo(atMs);
+    if (this.totals === undefined) return;
+    this.#advanceShares(this.totals, ms);
+    this.stalledMs += ms;
+    for (const gauge of all) if (gauge.#add(atMs, ms)) gauge.series?.addAt(atMs, ms, gauge);
+  }
+
   /** A state counts for peaks even if it lasts no time: somebody may have been denied because of it. */
   note(atMs: number, need = 0): void {
     this.totals?.notePeak(this.level, atMs);
@@ -120,16 +134,21 @@ export class Gauge implements Reading {
   }
 
   #count(atMs: number): void {
-    const { totals, level } = this;
-    const [fromMs, ms] = [this.#sinceMs, atMs - this.#sinceMs];
-    if (totals === undefined || ms <= 0) return;
+    const fromMs = this.#sinceMs;
+    if (this.totals === undefined || atMs <= fromMs) return;
     this.#sinceMs = atMs;
-    if (level === 0 && this.queued === 0 && this.seats < roundingError) return;
+    if (this.#add(fromMs, atMs - fromMs)) this.series?.add(fromMs, atMs, this);
+  }
+
+  /** Returns false if there is nothing to count. */
+  #add(fromMs: number, ms: number): boolean {
+    const { totals, level } = this;
+    if (totals === undefined || (level === 0 && this.queued === 0 && this.seats < roundingError)) return false;
     totals.notePeak(level, fromMs);
     totals.seatMs += this.seats * ms;
     if (this.isFull) totals.fullMs += ms;
     if (level > 0 && this.terms.kind !== 'metered') totals.addLevel(level, ms);
-    this.series?.add(fromMs, atMs, this);
+    return true;
   }
 }
 

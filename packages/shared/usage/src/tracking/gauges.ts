@@ -11,6 +11,7 @@ import { type StoredUnmet, UnmetDemand } from './unmet-demand.ts';
 export interface StoredGauge
   extends Pick<Gauge, 'id' | 'terms' | 'count' | 'level' | 'knownMs' | 'changedMs' | 'usedMs'> {
   readonly owners: readonly string[];
+  readonly knownLostMs?: number;
   /** The summaries of 0.4.0 lack both. */
   readonly holdTimes?: StoredHoldTimes;
   readonly unmet?: StoredUnmet;
@@ -50,9 +51,9 @@ export class Gauges {
   store(atMs: number): readonly StoredGauge[] {
     return this.all
       .filter(({ id }) => id.version !== '')
-      .map(({ id, terms, count, level, knownMs, changedMs, usedMs, owners, holdTimes, unmet }) => {
+      .map(({ id, terms, count, level, knownMs, knownLostMs, changedMs, usedMs, owners, holdTimes, unmet }) => {
         const demand = { holdTimes: holdTimes.store(), unmet: unmet.store(atMs) };
-        return { id, terms, count, level, knownMs, changedMs, usedMs, owners: [...owners], ...demand };
+        return { id, terms, count, level, knownMs, knownLostMs, changedMs, usedMs, owners: [...owners], ...demand };
       });
   }
 

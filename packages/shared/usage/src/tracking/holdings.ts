@@ -1,12 +1,15 @@
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
 import type { Gauge } from './gauge.ts';
-import { longHoldMs } from './shortages.ts';
 import type { Use } from './totals.ts';
 
 /** The first record of a grant or borrow, or the latest of lingering seats. */
 export type HeldRecord = Extract<SeatRecord, { kind: 'granted' | 'borrowed' | 'lingering' }> & {
   readonly share?: string;
   readonly project?: string;
+  /** The lost time before it. */
+  readonly lostAtMs?: number;
+  /** Of a borrow: for how long it had expired while no server ran. */
+  readonly expiredMs?: number;
 };
 
 /** Seats that somebody holds. */
@@ -19,7 +22,7 @@ export interface Holding {
   seats: number;
   /** What it adds to the seats in use of a feature that a suite or tokens serve. */
   level: number;
-  /** Up to when its time is counted, in real time and on the pool's `shareClockMs`. */
+  /** Up to when its time is counted, with the pool's `stalledMs` and on its `shareClockMs`. */
   countedMs: number;
   clockMs: number;
   /** How many of the pool's shortages are counted. */
@@ -31,7 +34,7 @@ export const seatsOf = (record: SeatRecord): number => (record.takes ?? record).
 
 /** The lingering seats of a grant are held apart from the grant. */
 export const lingerId = (grant: string): string => `lingering ${grant}`;
-const idOf = ({ kind, grant }: HeldRecord): string => (kind === 'lingering' ? lingerId(grant) : grant);
+export const idOf = ({ kind, grant }: HeldRecord): string => (kind === 'lingering' ? lingerId(grant) : grant);
 const isJob = ({ kind, share }: HeldRecord): boolean => kind === 'granted' && share === undefined;
 
 /**
@@ -50,8 +53,9 @@ export class Holdings {
   add(record: HeldRecord, gauge: Gauge, use: Use | undefined, atMs: number): void {
     this.remove(idOf(record), atMs);
     gauge.advanceTo(atMs);
-    const { shareClockMs: clockMs, shortages } = gauge.pool;
-    const holding = { record, gauge, use, seats: 0, level: 0, countedMs: atMs, clockMs, shortages: shortages.length };
+    const { shareClockMs: clockMs, shortages, stalledMs } = gauge.pool;
+    const countedMs = atMs + stalledMs;
+    const holding = { record, gauge, use, seats: 0, level: 0, countedMs, clockMs, shortages: shortages.length };
     this.#byId.set(idOf(record), holding);
     if (isJob(record)) gauge.pool.parallelJobs.count(record, 1);
     if (record.share === undefined)
@@ -104,23 +108,23 @@ export class Holdings {
 export function settle(holding: Holding, atMs: number): void {
   const { use, gauge, record } = holding;
   gauge.advanceTo(atMs);
+  const countedMs = atMs + gauge.pool.stalledMs;
   if (use !== undefined) {
     use.seatMs += holding.seats * (gauge.pool.shareClockMs - holding.clockMs);
-    if (record.kind !== 'lingering') use.heldMs += record.count * (atMs - holding.countedMs);
+    if (record.kind !== 'lingering') use.heldMs += record.count * (countedMs - holding.countedMs);
     if (holding.shortages < gauge.pool.shortages.length) noteIfLong(holding);
   }
-  holding.countedMs = atMs;
+  holding.countedMs = countedMs;
   holding.shortages = gauge.pool.shortages.length;
   holding.clockMs = gauge.pool.shareClockMs;
 }
 
 function noteIfLong({ record, gauge, shortages }: Holding): void {
   if (record.kind === 'lingering' || 'booked' in record) return;
-  const { grant, user, kind, at } = record;
-  const sinceMs = Date.parse(at);
-  const blocked = gauge.pool.shortages.ofOthers(user, shortages, sinceMs + longHoldMs);
-  if (blocked !== undefined)
-    gauge.totals?.noteLongHold({ grant, user, isBorrow: kind === 'borrowed', sinceMs, ...blocked });
+  const { grant, user, kind, at, lostAtMs = 0 } = record;
+  const [sinceMs, isBorrow] = [Date.parse(at), kind === 'borrowed'];
+  const blocked = gauge.pool.shortages.ofOthers(user, shortages, { sinceMs, isBorrow, lostAtMs });
+  if (blocked !== undefined) gauge.totals?.noteLongHold({ grant, user, isBorrow, sinceMs, ...blocked });
 }
 
 function resize(holding: Holding, seats: number, level: number, atMs: number): void {

@@ -1,7 +1,9 @@
 import type { SeatRecord } from '../records/seat-records.ts';
+import type { Gap } from '../time/timeline.ts';
 import type { Books } from './books.ts';
 import type { Gauge } from './gauge.ts';
-import { type HeldRecord, type Holding, Holdings, lingerId, seatsOf, settle } from './holdings.ts';
+import { type HeldRecord, type Holding, Holdings, idOf, lingerId, seatsOf, settle } from './holdings.ts';
+import { lostMsOf, stamped } from './lost-time.ts';
 import { addHost } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
 import { UnmetDemand } from './unmet-demand.ts';
@@ -37,6 +39,7 @@ export class SeatTracker {
     if (pool.level === 0 && pool.heldSeats > 0.5 && atMs > pool.changedMs)
       this.#holdings.drop((holding) => holding.gauge.pool === pool, atMs);
     gauge.advanceTo(atMs);
+    if (pool.knownMs === undefined) pool.knownLostMs = this.#books.lost.seatsMs;
     pool.knownMs ??= atMs;
     pool.changedMs = atMs;
     pool.usedMs = atMs;
@@ -53,6 +56,39 @@ export class SeatTracker {
     for (const holding of this.#holdings.all) {
       settle(holding, atMs);
       holding.use = this.#useOf(holding.gauge, holding.record);
+    }
+  }
+
+  /**
+   * Leaves out a time in which no server ran. Through an outage, borrowed seats count until they expire.
+   *
+   * @param advanceTo Moves the tracker's time.
+   */
+  leaveOut(gap: Gap, advanceTo: (atMs: number) => void): void {
+    const { fromMs, toMs, isOutage } = gap;
+    const pools = this.#books.gauges.all.filter((gauge) => gauge.pool === gauge && gauge.terms.kind !== 'metered');
+    const levels = new Map(pools.map((pool) => [pool, pool.level]));
+    const all = this.#holdings.all;
+    const endMsOf = (record: HeldRecord): number =>
+      isOutage && record.kind === 'borrowed' ? Math.min(Math.max(Date.parse(record.until) || 0, fromMs), toMs) : fromMs;
+    const recount = (pool: Gauge, atMs: number): void => {
+      for (const gauge of [pool, ...pool.members]) gauge.advanceTo(atMs);
+      pool.level = Math.min(Math.round(pool.heldSeats), levels.get(pool) ?? 0);
+    };
+    for (const pool of pools) recount(pool, fromMs);
+    for (const { record, gauge } of all.toSorted((a, b) => endMsOf(a.record) - endMsOf(b.record))) {
+      advanceTo(endMsOf(record));
+      this.#holdings.remove(idOf(record), endMsOf(record));
+      recount(gauge.pool, endMsOf(record));
+    }
+    advanceTo(toMs);
+    for (const [pool, level] of levels) {
+      recount(pool, toMs);
+      pool.level = level;
+    }
+    for (const { record, gauge } of all) {
+      const expiredMs = isOutage && record.kind === 'borrowed' ? toMs - endMsOf(record) : 0;
+      this.#hold(expiredMs === 0 ? record : { ...record, expiredMs: (record.expiredMs ?? 0) + expiredMs }, gauge, toMs);
     }
   }
 
@@ -76,12 +112,13 @@ export class SeatTracker {
   #change(record: SeatRecord, gauge: Gauge, atMs: number): void {
     switch (record.kind) {
       case 'granted':
-        this.#hold(record, gauge, atMs);
+        this.#hold(stamped(record, this.#books.lost.seatsMs), gauge, atMs);
         return;
       case 'borrowed': {
         const isUnstated = record.share === undefined && gauge.pool.terms.isNamed;
         const share = isUnstated ? this.#holdings.shareOfBorrow(record, gauge.pool) : undefined;
-        this.#hold(share === undefined ? record : { ...record, share }, gauge, atMs);
+        const held = stamped(record, this.#books.lost.borrowsMs);
+        this.#hold(share === undefined ? held : { ...held, share }, gauge, atMs);
         return;
       }
       case 'ended':
@@ -126,7 +163,7 @@ export class SeatTracker {
     }
     if (before === this.#lastEnded && this.#lastHold !== undefined) {
       const { gauge, sinceMs, endMs } = this.#lastHold;
-      gauge.holdTimes.extend(sinceMs, endMs, Date.parse(record.until) || endMs);
+      gauge.holdTimes.extend(sinceMs, endMs, endMs + (Date.parse(record.until) - atMs || 0));
       this.#lastHold = undefined;
     }
     const { feature, version, project, takes } = before;
@@ -151,12 +188,18 @@ export class SeatTracker {
   #endGrant(record: EndRecord, gauge: Gauge, atMs: number): void {
     const holding = this.#holdings.remove(record.grant, atMs);
     const kind = record.kind === 'ended' ? 'granted' : 'borrowed';
-    this.#lastEnded = holding?.record ?? { ...record, kind, at: record.since, until: record.at };
+    const lostAtMs = kind === 'granted' ? gauge.pool.knownLostMs : this.#books.lost.borrowsMs;
+    this.#lastEnded = holding?.record ?? { ...record, kind, at: record.since, until: record.at, lostAtMs };
     this.#count(this.#lastEnded, holding?.gauge ?? gauge, { atMs, end: record, isUnknown: holding === undefined });
     gauge.pool.unmet.endGrant(record.grant);
     const sinceMs = Date.parse(this.#lastEnded.at) || atMs;
-    this.#lastHold = this.#holdings.keepsSeatsOf(this.#lastEnded) ? undefined : { gauge, sinceMs, endMs: atMs };
-    if (this.#lastHold !== undefined) gauge.holdTimes.add(sinceMs, atMs);
+    const endMs = atMs - this.#lostSince(this.#lastEnded);
+    this.#lastHold = this.#holdings.keepsSeatsOf(this.#lastEnded) ? undefined : { gauge, sinceMs, endMs };
+    if (this.#lastHold !== undefined) gauge.holdTimes.add(sinceMs, endMs);
+  }
+
+  #lostSince({ kind, lostAtMs = 0, expiredMs = 0 }: HeldRecord): number {
+    return lostMsOf(this.#books.lost, kind === 'borrowed') - lostAtMs + expiredMs;
   }
 
   #count(record: HeldRecord, gauge: Gauge, how: { atMs: number; end?: EndRecord; isUnknown?: boolean }): void {
@@ -169,12 +212,18 @@ export class SeatTracker {
     use.grants++;
     addHost(use, host);
     const sinceMs = Math.min(Date.parse(at) || endMs, endMs);
+    const isBorrow = record.kind === 'borrowed';
+    const heldMs = Math.max(0, endMs - sinceMs - this.#lostSince(record));
+    // Nothing shows that the seats of an unknown borrow were borrowed while no server ran.
+    const lostMs = lostMsOf(totals.lost, isBorrow && !isUnknown) + (record.expiredMs ?? 0);
+    const ended = { row, person, sinceMs, endMs, isBorrow: isBorrow && !isUnknown, heldMs, lostMs };
     if (isUnknown) {
+      const { knownMs = endMs, knownLostMs } = gauge.pool;
       const fromMs = Math.max(sinceMs, this.gapMs ?? sinceMs);
-      const uncounted = { fromMs, knownMs: gauge.pool.knownMs ?? endMs, count, seats: seatsOf(record) };
-      totals.noteEnd({ row, person, sinceMs, endMs, uncounted });
-    } else totals.noteEnd({ row, person, sinceMs, endMs });
-    const kind = record.kind === 'borrowed' ? 'borrow' : 'grant';
+      const uncounted = { fromMs, knownMs, count, seats: seatsOf(record) };
+      totals.noteEnd({ ...ended, uncounted: { ...uncounted, lostMs: this.#books.lost.seatsMs - knownLostMs } });
+    } else totals.noteEnd(ended);
+    const kind = isBorrow ? 'borrow' : 'grant';
     onEvent?.(user, { kind, at, until: end?.at, feature, version, count, host, project, outcome: end?.reason });
   }
 }

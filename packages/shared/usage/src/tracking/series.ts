@@ -78,6 +78,15 @@ export class SeriesWriter {
     } while (atMs < toMs);
   }
 
+  /** Adds a state that lasted for `ms` while license time stood still. */
+  addAt(atMs: number, ms: number, reading: Reading): void {
+    this.add(atMs, atMs, reading);
+    const bucket = this.at(atMs);
+    bucket.levelMs += reading.level * ms;
+    bucket.seatMs += reading.seats * ms;
+    if (reading.isFull) bucket.fullMs += ms;
+  }
+
   end(): Uint8Array {
     this.#write(1);
     return this.#numbers.end();

@@ -1,4 +1,5 @@
 import { entryOf } from '../records/seat-records.ts';
+import { addLost, lostMsOf } from './lost-time.ts';
 import type { StoredNeeds } from './needs.ts';
 import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
@@ -41,7 +42,7 @@ interface StoredPeople {
 
 /** {@link Totals} as JSON and bytes, in parts that a query can leave out. Incidents are stored elsewhere. */
 export interface StoredTotals {
-  readonly pools: { readonly rows: readonly StoredRow[]; readonly skipped: number; readonly missing: number };
+  readonly pools: Pick<Totals, 'skipped' | 'missing' | 'lost'> & { readonly rows: readonly StoredRow[] };
   readonly people: StoredPeople | undefined;
   /** The uses of each row. They are the largest part, and bytes are read several times faster than JSON. */
   readonly uses: Uint8Array | undefined;
@@ -101,7 +102,7 @@ export function storeTotals(totals: Totals): StoredTotals {
     }),
   );
   return {
-    pools: { rows, skipped: totals.skipped, missing: totals.missing },
+    pools: { rows, skipped: totals.skipped, missing: totals.missing, lost: totals.lost },
     people: { people: people.all, texts: texts.all, crossing },
     uses: numbers.end(),
     series: joined(all.flatMap(({ series }) => series)),
@@ -112,6 +113,8 @@ export function storeTotals(totals: Totals): StoredTotals {
 export function addStored(totals: Totals, { pools, people, uses, series }: StoredTotals): void {
   totals.skipped += pools.skipped;
   totals.missing += pools.missing;
+  const lostBefore = totals.lost;
+  totals.lost = addLost(lostBefore, pools.lost);
   let at = 0;
   const rows = pools.rows.map((stored) => {
     const row = totals.row(stored.key, stored.id);
@@ -128,8 +131,10 @@ export function addStored(totals: Totals, { pools, people, uses, series }: Store
   const numbers = new VarintReader(uses);
   const known = people.people.map(({ user, project, groups }) => totals.person(user, project, groups));
   for (const row of rows) addUses(row, numbers, known, people.texts);
-  for (const grant of people.crossing)
-    totals.noteEnd({ ...grant, row: totals.rows.get(grant.row)!, person: known[grant.person]! });
+  for (const grant of people.crossing) {
+    const lostMs = lostMsOf(lostBefore, grant.isBorrow) + grant.lostMs;
+    totals.noteEnd({ ...grant, lostMs, row: totals.rows.get(grant.row)!, person: known[grant.person]! });
+  }
 }
 
 function addUses(row: RowTotals, numbers: VarintReader, people: readonly Person[], texts: readonly string[]): void {

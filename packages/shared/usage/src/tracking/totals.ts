@@ -1,5 +1,6 @@
 import { entryOf } from '../records/seat-records.ts';
 import { IncidentCount } from './incidents.ts';
+import { type LostTime, noLostTime } from './lost-time.ts';
 import { Needs } from './needs.ts';
 import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
@@ -121,12 +122,13 @@ export class RowTotals {
   /** Joins the parts of a hold, which may come from several files. */
   noteLongHold(part: LongHold): void {
     const key = `${part.grant} ${part.sinceMs}`;
-    const { requests, firstMs, lastMs } = this.longHolds.get(key) ?? { ...part, requests: 0 };
+    const { requests, firstMs, lastMs, heldMs } = this.longHolds.get(key) ?? { ...part, requests: 0 };
     this.longHolds.set(key, {
       ...part,
       requests: requests + part.requests,
       firstMs: Math.min(firstMs, part.firstMs),
       lastMs: Math.max(lastMs, part.lastMs),
+      heldMs: Math.max(heldMs, part.heldMs),
     });
   }
 
@@ -171,11 +173,18 @@ export interface EndedGrant {
   readonly person: Person;
   readonly sinceMs: number;
   readonly endMs: number;
+  readonly isBorrow: boolean;
+  /** For how long it really lasted. */
+  readonly heldMs: number;
+  /** The time that was lost for its kind between the start of the stretch and its end. */
+  readonly lostMs: number;
   /** Set if its first record is missing, so that none of its time since `fromMs` has been counted for the person. */
   readonly uncounted?: {
     readonly fromMs: number;
     /** From this time on, its seats are in the pool's `unknownMs`. */
     readonly knownMs: number;
+    /** The time that was lost between `knownMs` and its end. */
+    readonly lostMs: number;
     readonly count: number;
     readonly seats: number;
   };
@@ -196,6 +205,7 @@ export class Totals {
   skipped = 0;
   /** Records of files that are missing. */
   missing = 0;
+  lost: LostTime = noLostTime;
   readonly #people = new Map<string, Person>();
 
   constructor(fromMs: number) {
@@ -212,9 +222,9 @@ export class Totals {
   }
 
   noteEnd(grant: EndedGrant): void {
-    const { row, person, sinceMs, endMs, uncounted } = grant;
+    const { row, person, sinceMs, endMs, heldMs, lostMs, uncounted } = grant;
     const use = row.useOf(person);
-    use.longestMs = Math.max(use.longestMs, endMs - Math.max(sinceMs, this.fromMs));
-    if (sinceMs < this.fromMs || uncounted !== undefined) this.crossing.push(grant);
+    use.longestMs = Math.max(use.longestMs, Math.min(heldMs, endMs - this.fromMs - lostMs));
+    if (sinceMs <= this.fromMs || uncounted !== undefined) this.crossing.push(grant);
   }
 }

@@ -3,10 +3,11 @@ import { poolKey } from '../records/seat-records.ts';
 import type { StoredMembers } from './directory-members.ts';
 import { Gauges, type StoredGauge } from './gauges.ts';
 import { type HeldRecord, seatsOf } from './holdings.ts';
+import type { LostTime } from './lost-time.ts';
 import type { Shortfall } from './needs.ts';
 import type { Versioned } from './terms.ts';
 
-export type QueuedRecord = Extract<UnchainedRecord, { readonly kind: 'queued' }>;
+export type QueuedRecord = Extract<UnchainedRecord, { readonly kind: 'queued' }> & { readonly lostAtMs?: number };
 
 /** A recent use of units without a request id, which may still be given back. */
 export interface Consumption extends Versioned {
@@ -26,7 +27,9 @@ export interface ChargedGroups {
 /** What is in force after a record: all that the figures of later records depend on. It is plain JSON. */
 export interface TrackerState {
   /** The number and the time of that record. Undefined before the first. */
-  readonly last?: { readonly n: number; readonly atMs: number } | undefined;
+  readonly last?: { readonly n: number; readonly atMs: number; readonly writtenMs?: number | undefined } | undefined;
+  /** Undefined until the record shows that the servers log their running time. */
+  readonly lost?: LostTime | undefined;
   /** Records are missing, so there may be grants that are not in `held`. */
   readonly isPartial?: boolean;
   /** The time of the last record before the latest gap. */

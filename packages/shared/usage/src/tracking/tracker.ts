@@ -1,8 +1,10 @@
 import { isComplete } from '../records/complete-records.ts';
-import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import { openEndMsMax } from '../time/open-end.ts';
+import { type Gap, isOutage, type PlacedRecord } from '../time/timeline.ts';
 import { Books, type EventListener } from './books.ts';
 import { DemandTracker } from './demand-tracker.ts';
+import { addLost, type LostTime } from './lost-time.ts';
 import { joinReplacedVersions } from './replaced-versions.ts';
 import { SeatTracker } from './seat-tracker.ts';
 import type { Totals } from './totals.ts';
@@ -45,7 +47,10 @@ export class Tracker {
   /** The number and the time of the last record that was applied. */
   #n: number;
   #atMs: number | undefined;
+  #writtenMs: number | undefined;
   #firstMs: number | undefined;
+  /** Whether the servers log their running time. */
+  #hasClock: boolean;
   #isOpen = false;
   #isPast = false;
 
@@ -57,6 +62,8 @@ export class Tracker {
     this.#demand = new DemandTracker(this.#books, state);
     [this.#licenses, this.#policy, this.#isPartial] = [state.licenses, state.policy, state.isPartial === true];
     this.#n = state.last?.n ?? 0;
+    this.#writtenMs = state.last?.writtenMs;
+    this.#hasClock = state.lost !== undefined;
     if (state.last !== undefined) this.#begin(state.last.atMs);
   }
 
@@ -70,17 +77,22 @@ export class Tracker {
     return this.#isPast;
   }
 
-  take(record: UnchainedRecord): void {
-    const writtenMs = Date.parse(record.at);
-    if (Number.isNaN(writtenMs) || this.#isPast) return;
-    if (this.#atMs === undefined) this.#begin(writtenMs);
-    else if (record.after !== undefined && record.n > this.#n + 1) this.#skipGap(record.n, this.#atMs, writtenMs);
-    const atMs = Math.max(writtenMs, this.#atMs ?? writtenMs);
+  take(record: PlacedRecord): void {
+    const placedMs = Date.parse(record.at);
+    if (Number.isNaN(placedMs) || this.#isPast) return;
+    if (this.#atMs === undefined) this.#begin(placedMs);
+    else if (record.after !== undefined && record.n > this.#n + 1) this.#skipGap(record.n, this.#atMs, placedMs);
+    const atMs = Math.max(placedMs, this.#atMs ?? placedMs);
+    const { lostMs = 0 } = record;
+    this.#hasClock ||= record.kind === 'clock' || lostMs !== 0;
+    if (lostMs > 0) this.#leaveOut({ fromMs: atMs - lostMs, toMs: atMs, isOutage: isOutage(record) });
     this.#isPast = atMs >= this.#options.span.toMs;
     if (this.#isPast) return;
     this.#isPartial ||= record.n > this.#n + 1;
     this.#n = record.n;
+    this.#writtenMs = record.writtenMs;
     this.#advanceTo(atMs, atMs);
+    if (lostMs < 0) this.#stall(atMs, -lostMs);
     if (isComplete(record)) this.#apply(record, atMs);
     else this.skip();
   }
@@ -97,7 +109,8 @@ export class Tracker {
     this.#seats.settle(atMs);
     for (const gauge of gauges.all) gauge.close(atMs);
     return {
-      last: this.#atMs === undefined ? undefined : { n: this.#n, atMs },
+      last: this.#atMs === undefined ? undefined : { n: this.#n, atMs, writtenMs: this.#writtenMs },
+      lost: this.#hasClock ? this.#books.lost : undefined,
       isPartial: this.#isPartial,
       gapMs: this.#seats.gapMs,
       licenses: this.#licenses,
@@ -120,6 +133,9 @@ export class Tracker {
     const toMs = this.#isPast ? span.toMs : Math.min(Math.max(this.#atMs ?? nowMs, nowMs), span.toMs);
     const fromMs = Math.max(firstMs ?? Number.POSITIVE_INFINITY, span.fromMs);
     if (fromMs > toMs || fromMs >= span.toMs) return { totals, state: this.pause(), recorded: undefined };
+    const lastMs = this.#atMs ?? nowMs;
+    if (this.#hasClock && !this.#isPast && nowMs - lastMs > openEndMsMax)
+      this.#leaveOut({ fromMs: lastMs, toMs, isOutage: true });
     // What the license changes at the very end belongs to the next period.
     this.#advanceTo(toMs, toMs === span.toMs ? toMs - 1 : toMs);
     this.#seats.end(toMs);
@@ -150,6 +166,34 @@ export class Tracker {
     this.#seats.settle(atMs);
   }
 
+  #leaveOut(gap: Gap): void {
+    const { span } = this.#options;
+    const fromMs = Math.max(gap.fromMs, this.#atMs ?? gap.fromMs);
+    const toMs = Math.min(gap.toMs, span.toMs);
+    if (toMs <= fromMs) return;
+    const advanceTo = (atMs: number): void => this.#advanceTo(atMs, Math.min(atMs, span.toMs - 1));
+    const lostIn = (ms: number): LostTime => ({ seatsMs: ms, borrowsMs: gap.isOutage ? 0 : ms });
+    advanceTo(fromMs);
+    const resume = this.#demand.suspend(fromMs);
+    this.#seats.leaveOut({ ...gap, fromMs, toMs }, advanceTo);
+    resume(toMs);
+    this.#lose(lostIn(toMs - fromMs), lostIn(Math.max(0, toMs - Math.max(fromMs, span.fromMs))));
+  }
+
+  /** Counts time that passed while license time stood still. */
+  #stall(atMs: number, ms: number): void {
+    for (const gauge of this.#books.gauges.all) if (gauge.pool === gauge) gauge.stall(atMs, ms);
+    const lost = { seatsMs: -ms, borrowsMs: -ms };
+    this.#lose(lost, lost);
+  }
+
+  /** @param inSpan The part of it that is in the report's time. */
+  #lose(lost: LostTime, inSpan: LostTime): void {
+    const { totals } = this.#options;
+    this.#books.lost = addLost(this.#books.lost, lost);
+    if (this.#isOpen) totals.lost = addLost(totals.lost, inSpan);
+  }
+
   /** A file is missing, and with it the ends of grants and waits. */
   #skipGap(n: number, fromMs: number, toMs: number): void {
     this.#advanceTo(fromMs, fromMs);
@@ -159,7 +203,7 @@ export class Tracker {
     this.#demand.forget(fromMs);
   }
 
-  #apply(record: UnchainedRecord, atMs: number): void {
+  #apply(record: PlacedRecord, atMs: number): void {
     if (record.kind === 'granted' || record.kind === 'borrowed') this.#demand.granted(record, atMs);
     if ('inUse' in record) {
       this.#seats.take(record, atMs);

@@ -74,7 +74,7 @@ export class UsageRetention {
     const deleteInServer = this.#servers.get(label);
     try {
       if (deleteInServer !== undefined) return await deleteInServer(nowMs, keepDays);
-      return (await storage.pruneUsage?.(label, (names) => oldUsageFiles(names, nowMs, keepDays))) ?? 0;
+      return (await storage.pruneUsage?.(label, (names) => oldUsageFiles(names, { nowMs, keepDays }))) ?? 0;
     } catch (error) {
       counts.failures.add('retention', 1);
       logger.warn('old usage files could not be deleted', { customer: label, why: errorMessage(error) });

@@ -10,7 +10,10 @@ const isComplete = ({ incomplete }: Statement): boolean => incomplete.length ===
 const isOver = ({ incomplete }: Statement): boolean => !incomplete.includes('MONTH_NOT_OVER');
 
 /** Compares a statement with the customer's other statements, which may have arrived in any order. Pure. */
-export function findingsAgainstFiled(statement: Statement, filed: readonly Statement[]): Finding[] {
+export function findingsAgainstFiled(statement: Statement, others: readonly Statement[]): Finding[] {
+  const resets = [statement, ...others].filter(({ incidents }) => incidents.some(({ code }) => code === 'TIME_RESET'));
+  const filed = others.filter((other) => !resets.some((reset) => isUndone(other, reset)));
+  if (resets.some((reset) => isUndone(statement, reset))) return [];
   const { month, signedAt } = statement;
   const ofMonth = (wanted: string) => filed.filter((other) => other.month === wanted);
   // Only neighbors in time are compared, so that one change of instance is not reported with every later statement.
@@ -25,6 +28,15 @@ export function findingsAgainstFiled(statement: Statement, filed: readonly State
     ...(earlier === undefined ? [] : secondInstance(earlier, statement)),
     ...(later === undefined ? [] : secondInstance(statement, later)),
   ];
+}
+
+/**
+ * Whether a statement was made in a license time that was reset before `later`: it claims to reach beyond the month of
+ * `later`, which has newer records.
+ */
+function isUndone(statement: Statement, later: Statement): boolean {
+  const reachesBeyond = statement.month > later.month || (statement.month === later.month && isOver(statement));
+  return reachesBeyond && statement.head.record < later.head.record;
 }
 
 /** The months without a complete statement between this one and the nearest complete ones. */

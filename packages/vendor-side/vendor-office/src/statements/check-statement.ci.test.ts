@@ -97,6 +97,17 @@ it('reports other records for the same month, and a chain that does not continue
   expect(await codes(3, { head: position(3, 'b'), seats: seats(1) })).toEqual(['OVERLAP']);
 });
 
+it('sets aside the statements of a wrong time, once a later one shows its reset', async () => {
+  const { codes } = await customer();
+  await codes(1);
+  const wrong = { signedAt: iso('2027-09-02'), head: position(2, 'b') };
+  await codes(2, wrong);
+  await codes(8, { ...wrong, after: wrong.head });
+  const incidents = [{ code: 'TIME_RESET', times: 1 }];
+  expect(await codes(2, { head: position(20), incidents })).toEqual(['INCIDENT']);
+  expect(await codes(3, { after: position(20), head: position(30) })).toEqual([]);
+});
+
 it('counts a recovery once, and reports an instance that no recovery explains', async () => {
   const { office, signed, codes } = await customer();
   await codes(1);
