@@ -40,7 +40,16 @@ export type {
   RedirectResponse,
   VerifiedToken,
 } from './identity-provider.ts';
-export type { LogEntry, LogStore, LogWrite, SnapshotMeta, StoreContents, StoreDamage, Vote } from './log-store.ts';
+export type {
+  LogEntry,
+  LogStore,
+  LogWrite,
+  LostEntries,
+  SnapshotMeta,
+  StoreContents,
+  StoreDamage,
+  Vote,
+} from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export { type LookupFailure, type LookupListener, lookupFailureOf } from './name-lookup/lookup.ts';
 export type { LookupOptions } from './name-lookup/name-cache.ts';

@@ -36,6 +36,14 @@ export interface StoreDamage {
   readonly what: string;
 }
 
+/** The part of a damaged log that {@link LogStore.salvage} drops. */
+export interface LostEntries {
+  /** The highest index that the log is known to have had. It is that of the last kept entry if no loss is known. */
+  readonly lastIndex: number;
+  /** The dropped entries that can still be read, in order. They have gaps. */
+  readonly readable: readonly LogEntry[];
+}
+
 /** The contents of a store at the time when it was opened. */
 export interface StoreContents {
   readonly vote: Vote;
@@ -43,8 +51,10 @@ export interface StoreContents {
   readonly snapshot: SnapshotMeta | undefined;
   /** All entries after the snapshot, and possibly some before, in order and without a gap. */
   readonly entries: readonly LogEntry[];
-  /** Set if synced data was lost. A torn tail does not count as damage; it is cut off silently. */
+  /** Set if synced data was lost. A torn tail does not count as damage; it is cut off. */
   readonly damage: StoreDamage | undefined;
+  /** Where the store has kept a copy of itself before it cut off a torn tail. */
+  readonly tornCopy?: string;
   /** The highest index of {@link LogStore.noteCommit} that has reached the disk. Absent if none has. */
   readonly commitIndex?: number;
   /** The latest `history` of {@link LogStore.saveSnapshot}. Absent if there is none, or if it is damaged. */
@@ -113,13 +123,13 @@ export interface LogStore {
   /**
    * Makes a durable copy of everything in the store, which a wipe does not remove. `name` tells copies apart, and is
    * valid in a file name. Returns where the copy is. Of the automatic copies, whose names begin with `aside-`, only the
-   * oldest and the newest are kept; others are never removed. A failure (`STORE_FULL`, `STORE_BLOCKED`) leaves no
-   * partial copy, and does not affect the store.
+   * oldest and the newest are kept; others are never removed. If a copy of the same log exists, it takes the place of an
+   * automatic one. A failure (`STORE_FULL`, `STORE_BLOCKED`) leaves no partial copy, and does not affect the store.
    */
   keepCopy?(name: string, options?: { readonly isAutomatic?: boolean }): Promise<string>;
   /**
    * Throws `STORE_FULL`, with the disk in its message, unless there is room for {@link LogStore.keepCopy}, or for a
-   * recovery: a new owner's record, and {@link LogStore.salvage} if the store is damaged. Changes nothing.
+   * recovery: a new owner's record, and a copy and {@link LogStore.salvage} if the store is damaged. Changes nothing.
    */
   checkRoom?(purpose: 'copy' | 'recovery'): Promise<void>;
   /**
@@ -134,9 +144,12 @@ export interface LogStore {
   wipe(options?: { readonly keepsOwner?: boolean }): Promise<void>;
   /**
    * Reduces a damaged store to its intact prefix, and returns what is left. The other entries are lost, so this is only
-   * for an operator's `lic recover`, when no other server has them either.
+   * for an operator's `lic recover`, when no other server has them either. A store that has
+   * {@link LogStore.lostEntries} appends `commands` in the same atomic step, in a new term.
    */
-  salvage(): Promise<StoreContents>;
+  salvage(options?: { readonly commands?: readonly Uint8Array[] }): Promise<StoreContents>;
+  /** What {@link LogStore.salvage} would drop. Undefined unless the store is damaged. */
+  lostEntries?(): LostEntries | undefined;
   /** Finishes pending calls, then closes. Idempotent. */
   close(): Promise<void>;
 }

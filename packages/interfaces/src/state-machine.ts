@@ -23,4 +23,9 @@ export interface StateMachine<Result> {
   restore(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /** Returns the hash of the whole state in O(1), as lower-case hexadecimal. */
   hash(): string;
+  /**
+   * The time at which a command was made (UTC, ms), if it has one. With it, a server that is restarted often still
+   * takes its daily snapshot. Never throws.
+   */
+  timeOf?(command: Uint8Array): number | undefined;
 }

@@ -11,6 +11,8 @@ const excerpt = () => z.object({ count: z.int(), first: facts.texts() });
 
 const nextSteps = () => z.array(nextStepSchema).optional().describe('the steps that follow this request');
 
+const copy = () => z.string().optional().describe("the copy of the log, in the server's data directory");
+
 const givenUp = () =>
   z.object({
     sharedRecords: z.int().nullable().describe('the last usage record common to both sides; null if unknown'),
@@ -41,7 +43,13 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'operator',
       fields: { server: serverName.optional() },
       result: () =>
-        z.object({ server: z.string(), repair: z.enum(['refill', 'reopen']), why: z.string(), nextSteps: nextSteps() }),
+        z.object({
+          server: z.string(),
+          repair: z.enum(['refill', 'reopen']),
+          why: z.string(),
+          copy: copy(),
+          nextSteps: nextSteps(),
+        }),
     }),
     verb('rejoin', {
       help: "Sets the queried server's log and usage files aside, and joins another server's instance; never forwarded",
@@ -90,6 +98,8 @@ export const recoveryRequestSchema = /* @__PURE__ */ ifUsed(() =>
         z.object({
           server: z.string(),
           damage: z.object({ file: z.string(), offset: z.int(), what: z.string() }).nullable().optional(),
+          copy: copy(),
+          lines: facts.lines().optional(),
           kept: z.string().optional().describe('returned instead of `damage` if `keep` is set'),
         }),
     }),

@@ -49,6 +49,8 @@ export class EtcdEngine<Result> implements Engine {
   readonly #stopping = new AbortController();
   readonly #startedAt: number;
   #writer: TermWriter | null = null;
+  /** The last batch that was applied completely. */
+  #lastBatch: readonly LogEntry[] = [];
   /** The term whose first entry this server has applied as leader. It may grant seats in that term. */
   #activeTerm = 0;
   #whyTermEnded = '';
@@ -86,13 +88,14 @@ export class EtcdEngine<Result> implements Engine {
     const gateway = this.#gateway;
     this.#applier = new Applier(machine, runtime, {
       onResult: (entry, result) => {
-        this.#snapshotting.count(entry.data.length);
+        this.#snapshotting.count(entry.data);
         events.onApplied(entry, result);
       },
       onOwnEntry: (entry) => this.#onOwnEntry(entry),
       onApplied: () => this.#confirmReads(),
       onBatchEnd: (batch) => {
-        if (this.#writer !== null) this.#snapshotting.maybe(batch, this.#writer.term, this.#writer.signal);
+        this.#lastBatch = batch;
+        this.#snapshotIfDue();
       },
       onRefused: (why) => this.#fence(why),
       onGap: (what) => this.#fence(what),
@@ -100,6 +103,8 @@ export class EtcdEngine<Result> implements Engine {
     this.#snapshotting = new Snapshotting({
       machine,
       place: { gateway, keys },
+      onDue: () => this.#snapshotIfDue(),
+      runtime,
       logger,
       limits,
       life,
@@ -293,11 +298,19 @@ export class EtcdEngine<Result> implements Engine {
     this.#stopping.abort();
     this.#tick?.cancel();
     this.#applier.stop();
+    this.#snapshotting.stop();
     this.#feed.stop();
     this.#election.stop();
     this.#endTerm('this server is stopping');
     await this.#lease.stop(revokeMsMax);
     this.#gateway.close();
+  }
+
+  /** A snapshot ends with a batch. */
+  #snapshotIfDue(): void {
+    const writer = this.#writer;
+    const isAtBatchEnd = this.#lastBatch.at(-1)?.index === this.#applier.index;
+    if (writer !== null && isAtBatchEnd) this.#snapshotting.maybe(this.#lastBatch, writer.term, writer.signal);
   }
 
   /** Runs once per round: sends heartbeats, and updates the state that depends on time. */

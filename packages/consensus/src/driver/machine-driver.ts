@@ -45,7 +45,7 @@ export class MachineDriver<Result> {
     const { machine, store, runtime, logger, options, events, state, phase, historyFor, lowestSent, step } = parts;
     this.applier = new Applier(machine, runtime, {
       onResult: (entry, result) => {
-        this.#snapshotting.count(entry.data.length);
+        this.#snapshotting.count(entry.data);
         events.onApplied(entry, result);
       },
       // A no-op or configuration entry is reported at once, so that a leader becomes active before the commands that
@@ -85,6 +85,7 @@ export class MachineDriver<Result> {
       }),
       historyFor,
       lowestSent,
+      onDue: () => this.#snapshotIfDue(this.applier.index),
       onSaved: (meta) => step({ kind: 'snapshotSaved', meta }),
       onCompact: (through) => step({ kind: 'compact', through }),
     });
@@ -121,6 +122,10 @@ export class MachineDriver<Result> {
   #onApplied(index: number): void {
     this.#parts.step({ kind: 'applied', index });
     this.#parts.events.onChange();
+    this.#snapshotIfDue(index);
+  }
+
+  #snapshotIfDue(index: number): void {
     // While a snapshot from the leader is about to replace the state machine, the log already starts after it.
     const { log } = this.#parts.state;
     const isCurrent = index >= log.baseIndex && !isResetting(log) && !this.applier.isRestoring;

@@ -1,4 +1,6 @@
 import { LicError, type LogStore, type Runtime, type SnapshotMeta, silentLogger } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
+import { snapshotAgeMsMax } from '@lic/replication/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
@@ -8,7 +10,9 @@ import { Snapshotting, type SnapshottingParts } from './snapshotting.ts';
 const commandBytes = 1_000;
 const metaAt = (index: number): SnapshotMeta => ({ index, term: 1, config: new Uint8Array(0) });
 
-type Options = Partial<Pick<SnapshottingParts<undefined>, 'phase' | 'keepEntries' | 'snapshotBytes' | 'lowestSent'>>;
+type Options = Partial<
+  Pick<SnapshottingParts<undefined>, 'phase' | 'keepEntries' | 'snapshotBytes' | 'lowestSent' | 'onDue'>
+>;
 
 const ofSize = (bytes: number) =>
   async function* (): AsyncGenerator<Uint8Array> {
@@ -44,13 +48,14 @@ async function setUp(snapshot: (runtime: Runtime) => AsyncIterable<Uint8Array>, 
     phase: 0,
     metaAt,
     lowestSent: () => Number.POSITIVE_INFINITY,
+    onDue: () => {},
     onSaved: ({ index }) => saved.push(index),
     onCompact: (through) => compacted.push(through),
     ...options,
   });
   /** The state machine has reached `index`, with commands of this size since the last call. */
   const reach = async (index: number, bytes = 0): Promise<void> => {
-    snapshotting.count(bytes);
+    snapshotting.count(new Uint8Array(bytes));
     snapshotting.maybe(index);
     await world.run({ forMs: 1 });
   };
@@ -188,4 +193,36 @@ it.each<[string, (store: LogStore) => Promise<void>]>([
   await Promise.all([act(store), reach(100)]);
   await world.run();
   expect([saved, compacted, warnings]).toEqual([[], [], []]);
+});
+
+describe('the daily snapshot', () => {
+  async function idleAt(index: number, snapshot = ofSize(10)) {
+    const site: Awaited<ReturnType<typeof setUp>> = await setUp(snapshot, {
+      onDue: () => site.snapshotting.maybe(index),
+    });
+    return site;
+  }
+
+  it('follows a single command, and is not repeated by an idle server', async () => {
+    const { world, reach, saved } = await idleAt(3);
+    await world.run({ forMs: 2 * dayMs });
+    await reach(3);
+    await world.run({ forMs: snapshotAgeMsMax - 10 });
+    expect(saved).toEqual([]);
+    await world.run({ forMs: 20 });
+    expect(saved).toEqual([3]);
+    await world.run({ forMs: 3 * dayMs });
+    expect(saved).toEqual([3]);
+  });
+
+  it('is retried within the day after a failure', async () => {
+    let attempts = 0;
+    const { world, reach, saved } = await idleAt(3, async function* () {
+      if (++attempts === 1) throw new Error('The usage record is behind.');
+      yield new Uint8Array(10);
+    });
+    await reach(3);
+    await world.run({ forMs: dayMs });
+    expect([attempts, saved]).toEqual([2, [3]]);
+  });
 });

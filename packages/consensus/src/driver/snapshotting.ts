@@ -7,6 +7,7 @@ import {
   type SnapshotMeta,
   type StateMachine,
 } from '@lic/interfaces';
+import { SnapshotAge } from '@lic/replication/internal';
 import { throttled } from './throttle.ts';
 
 /** Compaction waits for a snapshot that is being sent until the log has this many times `snapshotEntries`. */
@@ -26,7 +27,7 @@ const pauseFactor = 1;
 export interface SnapshottingParts<Result> {
   readonly machine: StateMachine<Result>;
   readonly store: LogStore;
-  readonly runtime: Pick<Runtime, 'monotonic' | 'setTimer'>;
+  readonly runtime: Pick<Runtime, 'now' | 'monotonic' | 'setTimer'>;
   readonly logger: Logger;
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
@@ -41,14 +42,20 @@ export interface SnapshottingParts<Result> {
   historyFor?(meta: SnapshotMeta): Uint8Array;
   /** The lowest index of a snapshot that is being sent to a peer, or Infinity. */
   lowestSent(): number;
+  /** A snapshot has become due although nothing was applied. The owner calls {@link Snapshotting.maybe}. */
+  onDue(): void;
   onSaved(meta: SnapshotMeta): void;
   /** The log may be dropped through this index. */
   onCompact(through: number): void;
 }
 
-/** Takes snapshots of the state machine, so that the log stays short. Commands are applied meanwhile. */
+/**
+ * Takes snapshots of the state machine, so that the log stays short, and at least daily, so that damage to an old entry
+ * loses nothing. Commands are applied meanwhile.
+ */
 export class Snapshotting<Result> {
   readonly #parts: SnapshottingParts<Result>;
+  readonly #age: SnapshotAge;
   #isBusy = false;
   #isStopping = false;
   #lastIndex = 0;
@@ -59,10 +66,12 @@ export class Snapshotting<Result> {
 
   constructor(parts: SnapshottingParts<Result>) {
     this.#parts = parts;
+    this.#age = new SnapshotAge(parts);
   }
 
-  count(bytes: number): void {
-    this.#bytes += bytes;
+  count(command: Uint8Array): void {
+    this.#bytes += command.length;
+    this.#age.applied(command);
   }
 
   /**
@@ -71,23 +80,23 @@ export class Snapshotting<Result> {
    */
   restored(index: number, bytes: number): void {
     this.#lastIndex = index;
+    this.#age.restored();
     this.#snapshotBytes = bytes;
     this.#bytes = -this.#parts.phase * logShare * bytes;
   }
 
   /** Takes a snapshot if one is due. The state machine is at `index`. */
   maybe(index: number): void {
-    if (this.#isBusy || index <= this.#lastIndex) return;
-    if (this.#intervalOf(index) === this.#intervalOf(this.#lastIndex) && this.#bytes < this.#parts.snapshotBytes)
-      return;
-    if (this.#snapshotBytes > largeSnapshotBytes && this.#bytes < logShare * this.#snapshotBytes) return;
+    if (this.#isBusy || !(this.#isLogLong(index) || this.#age.isDue)) return;
     this.#isBusy = true;
+    this.#age.begun();
     this.#lastIndex = index;
     this.#bytes = 0;
     this.#save(this.#parts.metaAt(index)).catch((error: unknown) => {
       this.#isBusy = false;
       // A newer snapshot from the leader serves the same purpose.
       if (isLicError(error, 'SNAPSHOT_OLD') || isLicError(error, 'STORE_CLOSED')) return;
+      this.#age.failed();
       this.#parts.logger.warn('could not save a snapshot, so the log keeps growing', {
         index,
         why: errorMessage(error),
@@ -98,6 +107,13 @@ export class Snapshotting<Result> {
   /** Finishes a snapshot in progress without pauses, since the store waits for it to close. */
   stop(): void {
     this.#isStopping = true;
+    this.#age.stop();
+  }
+
+  #isLogLong(index: number): boolean {
+    if (index <= this.#lastIndex) return false;
+    if (this.#snapshotBytes > largeSnapshotBytes && this.#bytes < logShare * this.#snapshotBytes) return false;
+    return this.#intervalOf(index) !== this.#intervalOf(this.#lastIndex) || this.#bytes >= this.#parts.snapshotBytes;
   }
 
   #intervalOf(index: number): number {

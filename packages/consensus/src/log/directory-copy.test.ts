@@ -40,6 +40,7 @@ describe('copies of a store', () => {
       await rm(parent, { recursive: true });
     });
     for (const time of [5, 4, 7, 1]) {
+      await store.write({ vote: { term: time, votedFor: null } });
       await store.keepCopy(`aside-${time}`, automatic);
       if (time > 4) await store.keepCopy('aside-6');
     }
@@ -119,6 +120,7 @@ describe('copies of a store', () => {
     for (const name of before) await disk.fileSystem().open(`/${name}/owner.rec`, 'create');
     expect(await store.keepCopy('aside-d')).toBe('/store-aside-d-2');
     expect(await directories()).toEqual(['store', ...before, 'store-aside-d-2']);
+    await store.write({ entries: [entry(3)] });
     expect(await store.keepCopy('aside-e', automatic)).toBe('/store-aside-e-auto11');
     expect((await directories()).join()).toBe(
       'store,store-aside-b-auto2,store-aside-d,store-aside-d-2,store-aside-e-auto11',

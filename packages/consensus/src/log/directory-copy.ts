@@ -1,10 +1,17 @@
+import { createHash } from 'node:crypto';
 import { basename, dirname, join } from 'node:path';
 import { errorCode, type FileSystem, type OpenFile } from '@lic/interfaces';
-import { closeQuietly, readFully, writeFully } from '@lic/replication/internal';
+import { closeQuietly, readAroundErrors, writeFully } from '@lic/replication/internal';
 
 const chunkBytes = 1_024 * 1_024;
 /** The name of an automatic copy, after that of its store. The number orders the copies, since clocks may go back. */
-const automaticPattern = /^-aside-\w+-auto(\d+)$/;
+const automaticPattern = /^-aside-\w+-(auto|torn)(\d+)$/;
+
+/**
+ * Why a copy is made: for an administrator's command, for the server's own decision, or for a torn tail. Of each of the
+ * last two kinds, only the oldest and the newest copy are kept.
+ */
+export type CopyKind = 'requested' | 'auto' | 'torn';
 
 /**
  * The copies of a store's directory, which lie beside it. A copy has the name of the draft while it is written or
@@ -33,12 +40,33 @@ export class DirectoryCopies {
     return bytes;
   }
 
-  /** Copies these files durably, and returns the path of the copy. It never replaces another copy. */
-  async keep(files: readonly string[], name: string, isAutomatic: boolean): Promise<string> {
+  /** The path of a copy that has all these files of the store already, with the same bytes. */
+  async findSame(isCompared: (name: string) => boolean): Promise<string | undefined> {
+    const files = (await this.#fileSystem.list(this.#directory)).filter(isCompared).sort().reverse();
+    for (const ending of await this.#endings()) {
+      const path = `${this.#directory}${ending}`;
+      // A copy that can't be read is of no use.
+      if (!ending.startsWith('-aside-') || !(await this.#hasAll(path, files).catch(() => false))) continue;
+      // The process that made it may have died before its name was durable.
+      await this.#fileSystem.syncFolder(this.#parent);
+      return path;
+    }
+    return undefined;
+  }
+
+  /**
+   * Copies these files durably, and returns the path of the copy. It never replaces another copy. Sectors that can't be
+   * read become zeros.
+   */
+  async keep(files: readonly string[], name: string, kind: CopyKind): Promise<string> {
+    const isAutomatic = kind !== 'requested';
     const endings = await this.#endings();
-    const numberOf = (ending: string): number => Number(automaticPattern.exec(ending)?.[1] ?? 0);
+    const numberOf = (ending: string): number => {
+      const [, itsKind, number] = automaticPattern.exec(ending) ?? [];
+      return itsKind === kind ? Number(number) : 0;
+    };
     const automatic = endings.filter((one) => numberOf(one) > 0).sort((a, b) => numberOf(a) - numberOf(b));
-    let ending = isAutomatic ? `-${name}-auto${numberOf(automatic.at(-1) ?? '') + 1}` : `-${name}`;
+    let ending = isAutomatic ? `-${name}-${kind}${numberOf(automatic.at(-1) ?? '') + 1}` : `-${name}`;
     for (let count = 2; endings.includes(ending); count++) ending = `-${name}-${count}`;
     const path = `${this.#directory}${ending}`;
     try {
@@ -86,6 +114,23 @@ export class DirectoryCopies {
     }
   }
 
+  async #hasAll(copy: string, files: readonly string[]): Promise<boolean> {
+    for (const name of files)
+      if ((await this.#hashOf(join(copy, name))) !== (await this.#hashOf(join(this.#directory, name)))) return false;
+    return true;
+  }
+
+  async #hashOf(path: string): Promise<string> {
+    const file = await this.#fileSystem.open(path, 'read');
+    try {
+      const hash = createHash('sha256');
+      for await (const chunk of chunksOf(file)) hash.update(chunk);
+      return hash.digest('hex');
+    } finally {
+      await closeQuietly(file);
+    }
+  }
+
   async #copyFile(name: string): Promise<void> {
     const source = await this.#fileSystem.open(join(this.#directory, name), 'read');
     let target: OpenFile | undefined;
@@ -101,11 +146,20 @@ export class DirectoryCopies {
 }
 
 async function copyBytes(source: OpenFile, target: OpenFile): Promise<void> {
-  const chunk = new Uint8Array(Math.min(chunkBytes, await source.sizeBytes()));
+  let position = 0;
+  for await (const chunk of chunksOf(source)) {
+    await writeFully(target, chunk, chunk.byteLength, position);
+    position += chunk.byteLength;
+  }
+}
+
+/** Each chunk is valid until the next one is read. */
+async function* chunksOf(file: OpenFile): AsyncGenerator<Uint8Array> {
+  const chunk = new Uint8Array(Math.min(chunkBytes, await file.sizeBytes()));
   for (let position = 0; ; ) {
-    const count = await readFully(source, chunk, chunk.byteLength, position);
+    const count = await readAroundErrors(file, chunk, position);
     if (count === 0) return;
-    await writeFully(target, chunk, count, position);
+    yield chunk.subarray(0, count);
     position += count;
   }
 }

@@ -3,6 +3,7 @@ import type {
   FileSystem,
   LogStore,
   LogWrite,
+  LostEntries,
   OpenFile,
   Runtime,
   SnapshotMeta,
@@ -119,11 +120,12 @@ class FileLogStore implements LogStore {
     try {
       await this.#fileSystem.makeFolder(directory);
       this.#unlock = await lockDirectory(this.#fileSystem, directory, this.#process ?? (await currentProcess()));
-      const { storeDirectory, writer, contents } = await StoreDirectory.open(
-        this.#fileSystem,
+      const { storeDirectory, writer, contents } = await StoreDirectory.open({
+        fileSystem: this.#fileSystem,
         directory,
-        this.#segmentBytes,
-      );
+        segmentBytes: this.#segmentBytes,
+        now: () => this.#runtime.now(),
+      });
       this.#storeDirectory = storeDirectory;
       this.#writer = writer;
       this.#damage = contents.damage;
@@ -240,12 +242,16 @@ class FileLogStore implements LogStore {
     });
   }
 
-  async salvage(): Promise<StoreContents> {
+  lostEntries(): LostEntries | undefined {
+    return this.#openDirectory.lost;
+  }
+
+  async salvage(options: { readonly commands?: readonly Uint8Array[] } = {}): Promise<StoreContents> {
     let salvaged: StoreContents | undefined;
     await this.#enqueue({
       despiteDamage: true,
       run: async () => {
-        const { storeDirectory, writer, contents } = await this.#openDirectory.salvage();
+        const { storeDirectory, writer, contents } = await this.#openDirectory.salvage(options.commands ?? []);
         this.#storeDirectory = storeDirectory;
         this.#writer = writer;
         this.#damage = contents.damage;
@@ -260,7 +266,7 @@ class FileLogStore implements LogStore {
     await this.#enqueue({
       despiteDamage: true,
       run: async () => {
-        path = await this.#openDirectory.keepCopy(name, options.isAutomatic === true);
+        path = await this.#openDirectory.keepCopy(name, options.isAutomatic === true ? 'auto' : 'requested');
       },
     });
     return path;

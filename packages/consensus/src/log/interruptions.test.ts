@@ -226,7 +226,10 @@ describe('a power cut at any call of a copy', () => {
   it('leaves only complete copies: the oldest automatic one, and the previous or the new one', async () => {
     const disk = await storedLog(1);
     await changeStore(disk, async (store) => {
-      for (const name of ['aside-1', 'aside-2']) await store.keepCopy(name, automatic);
+      for (const term of [1, 2]) {
+        await store.keepCopy(`aside-${term}`, automatic);
+        await store.write({ vote: { term, votedFor: null } });
+      }
     });
     await cutPowerAtEachCall({
       disk,

@@ -68,17 +68,19 @@ interface Candidate {
 /**
  * Reads all segments in the order of their numbers, and tells the end of the log from damage. An invalid batch is a
  * torn tail, which is cut off, unless something after it (the footer of the next batch, a seal, the header of the next
- * segment) proves that it was synced. The remaining log is durable when this resolves. Throws `STORE_VERSION`.
+ * segment) proves that it was synced. `beforeCut` is awaited before a torn tail is touched. The remaining log is
+ * durable when this resolves. Throws `STORE_VERSION`.
  */
 export async function recoverLog(
   fileSystem: FileSystem,
   directory: string,
-  numbers: readonly number[],
+  { numbers, beforeCut }: { readonly numbers: readonly number[]; readonly beforeCut: () => Promise<void> },
 ): Promise<RecoveredLog> {
   const firstLive = startOfLastRun(numbers);
   const recovery = await readSegments(fileSystem, directory, numbers.slice(firstLive));
   const { vote, base, entries, commitIndex, damage, segments } = recovery;
   let { tail, preparedSegment } = recovery;
+  if (damage === undefined && recovery.isTorn) await beforeCut();
   if (damage === undefined && tail !== undefined && !tail.isSealed) {
     const { segment: number, sizeBytes, offset } = tail;
     // The prepared segment is not used up if another follows it: after the gap, that one would count as the whole log.
@@ -109,7 +111,10 @@ export async function readEntries(
   return (await readSegments(fileSystem, directory, numbers.slice(startOfLastRun(numbers)))).entries;
 }
 
-/** The position after the last gap in the segment numbers. The segments before a gap are obsolete. */
+/**
+ * The position after the last gap in the segment numbers. The segments before a gap are obsolete if a snapshot covers them;
+ * otherwise the log is damaged, and they stay.
+ */
 function startOfLastRun(numbers: readonly number[]): number {
   const position = numbers.findLastIndex((number, at) => numbers[at - 1] !== number - 1);
   return Math.max(0, position);
@@ -167,6 +172,8 @@ class Recovery {
   rest: SegmentRest | undefined;
   preparedSegment: number | undefined;
   obsolete: number[] = [];
+  /** Whether parts of a batch follow the last valid one. */
+  isTorn = false;
   /** The name of the file that is being read. */
   #reading = '';
   /** The offset of the first invalid record, if it is in the first batch of a segment whose header fits. */
@@ -268,12 +275,14 @@ class Recovery {
       this.#reading = last.name;
       this.rest = await scanRest(last.file, { number: last.number, offset: end.offset, batch });
       proven = this.rest.provenBatch;
+      this.isTorn = end.brokenOffset > end.offset || this.rest.hasNextFooter;
     }
     for (const [position, { file, name, number, header, unreadable }] of behind.entries()) {
       this.#reading = name;
       if (unreadable !== undefined) throw unreadable;
       const rest = await scanRest(file, { number, offset: 0, batch: -1 });
       proven = Math.max(proven, rest.provenBatch);
+      this.isTorn ||= rest.isUsed;
       if (position === 0 && !rest.isUsed) this.preparedSegment = number;
       else this.obsolete.push(number);
       if (header !== undefined && isNewer(header.vote, this.vote)) this.vote = header.vote;
@@ -317,7 +326,7 @@ class Recovery {
 }
 
 /** Within a term, a server first has no vote, and then casts one. */
-function isNewer(vote: Vote, other: Vote): boolean {
+export function isNewer(vote: Vote, other: Vote): boolean {
   return vote.term === other.term ? other.votedFor === null : vote.term > other.term;
 }
 

@@ -1,7 +1,7 @@
 import type { FileSystem, StateMachine } from '@lic/interfaces';
 import { readEntries } from './log-recovery.ts';
 import { readRecordFile } from './record-file.ts';
-import { segmentNumber } from './segment-files.ts';
+import { segmentNumbers } from './segment-files.ts';
 import { readParts, snapshotNames, verifySnapshotFile } from './snapshot-files.ts';
 
 /**
@@ -28,7 +28,7 @@ export async function peekLog(
     }
     break;
   }
-  const numbers = names.flatMap((name) => segmentNumber(name) ?? []).sort((a, b) => a - b);
+  const numbers = segmentNumbers(names);
   for (const { kind, data } of await readEntries(fileSystem, directory, numbers))
     if (kind === 'command') await machine.prepare?.(data);
   await readRecordFile(fileSystem, directory, 'history');

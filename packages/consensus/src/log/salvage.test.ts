@@ -104,7 +104,7 @@ describe('a salvage', () => {
     expect(indexes(await store.salvage())).toEqual([1, 2]);
   });
 
-  it('fits into the room that was checked for it, which is more than an intact log needs', async () => {
+  it('fits into the room that was checked for it and its copy, which is more than an intact log needs', async () => {
     const segmentBytes = 128 * 1_024;
     const disk = unorderedDisk();
     const store = storeOn(disk, { segmentBytes });
@@ -115,10 +115,11 @@ describe('a salvage', () => {
     await store.checkRoom('recovery');
     await store.close();
     await damaged(disk, store);
-    disk.capacityBytes = disk.usedBytes + segmentBytes;
+    disk.capacityBytes = 2 * disk.usedBytes + segmentBytes;
     await expect(store.checkRoom('recovery')).rejects.toMatchObject({ code: 'STORE_FULL' });
     disk.capacityBytes += 64 * 1_024;
     await store.checkRoom('recovery');
+    await store.keepCopy('aside-1');
     expect(indexes(await store.salvage())).toEqual([1, 2]);
   });
 });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { FileSystem, LogEntry, SnapshotMeta, Vote } from '@lic/interfaces';
+import type { FileSystem, LogEntry, LostEntries, SnapshotMeta, Vote } from '@lic/interfaces';
 import {
   closeQuietly,
   RecordEncoder,
@@ -9,7 +9,7 @@ import {
   syncFile,
   writeFully,
 } from '@lic/replication/internal';
-import type { RecoveredLog } from './log-recovery.ts';
+import type { LogRemains } from './log-remains.ts';
 import { bytesOfWrite } from './log-writer.ts';
 import { segmentName, writeZeros } from './segment-files.ts';
 import { encodeSegmentHeader, segmentHeaderBytes } from './segment-header.ts';
@@ -25,12 +25,34 @@ export interface IntactLog {
 const temporaryName = 'log-salvaged.tmp';
 
 /** Keeps the entries that follow the newest valid snapshot without a gap, and the newest vote. */
-export function intactLog({ vote, base, entries }: RecoveredLog, newest: SnapshotMeta | undefined): IntactLog {
+export function intactLog({ vote, runs }: LogRemains, newest: SnapshotMeta | undefined): IntactLog {
   const { index, term } = newest ?? { index: 0, term: 0 };
-  if (base.index < index && entries[index - base.index - 1]?.term === term)
-    return { vote, base: { index: base.index, term: base.term ?? 0 }, entries };
-  if (base.index === index && (base.term ?? term) === term) return { vote, base: { index, term }, entries };
+  for (const { base, entries } of runs.toReversed()) {
+    if (base.index < index && entries[index - base.index - 1]?.term === term)
+      return { vote, base: { index: base.index, term: base.term ?? 0 }, entries };
+    const follows = base.term === undefined ? (entries[0]?.term ?? term) >= term : base.term === term;
+    if (base.index === index && follows) return { vote, base: { index, term }, entries };
+  }
   return { vote, base: { index, term }, entries: [] };
+}
+
+/** What a salvage drops. `snapshotIndex` is that of the newest snapshot file, which may be damaged. */
+export function lostEntries({ runs, lastIndex }: LogRemains, intact: IntactLog, snapshotIndex: number): LostEntries {
+  const keptIndex = intact.base.index + intact.entries.length;
+  return {
+    lastIndex: Math.max(keptIndex, lastIndex, snapshotIndex),
+    readable: runs.flatMap(({ entries }) => entries.filter(({ index }) => index > keptIndex)),
+  };
+}
+
+/** Appends commands in a term of their own, so that no server has other entries with their index and term. */
+export function withCommands(intact: IntactLog, commands: readonly Uint8Array[]): IntactLog {
+  if (commands.length === 0) return intact;
+  const { vote, base, entries } = intact;
+  const last = entries.at(-1) ?? base;
+  const term = Math.max(vote.term, last.term) + 1;
+  const added = commands.map((data, at): LogEntry => ({ index: last.index + 1 + at, term, kind: 'command', data }));
+  return { vote: { term, votedFor: null }, base, entries: [...entries, ...added] };
 }
 
 /** The bytes that the intact part takes in a segment. */

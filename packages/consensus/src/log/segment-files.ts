@@ -30,6 +30,11 @@ export function segmentNumber(name: string): number | undefined {
   return match === null ? undefined : Number(match[1]);
 }
 
+/** The numbers of the segments among the names in a directory, in ascending order. */
+export function segmentNumbers(names: readonly string[]): number[] {
+  return names.flatMap((name) => segmentNumber(name) ?? []).sort((a, b) => a - b);
+}
+
 /** Overwrites `from` to `to` with zeros. */
 export async function writeZeros(file: OpenFile, from: number, to: number): Promise<void> {
   for (let at = from; at < to; at += zeros.byteLength)

@@ -1,12 +1,28 @@
 import { dirname, join } from 'node:path';
-import type { FileSystem, SnapshotMeta, StoreContents, StoreDamage } from '@lic/interfaces';
+import {
+  type FileSystem,
+  isLicError,
+  type LostEntries,
+  type SnapshotMeta,
+  type StoreContents,
+  type StoreDamage,
+} from '@lic/interfaces';
 import { removeIfThere } from '@lic/replication/internal';
-import { DirectoryCopies } from './directory-copy.ts';
+import { asideName } from '@lic/runtime/internal/files';
+import { type CopyKind, DirectoryCopies } from './directory-copy.ts';
 import { type RecoveredLog, recoverLog } from './log-recovery.ts';
+import { readRemains } from './log-remains.ts';
 import { LogWriter } from './log-writer.ts';
 import { readRecordFile, recordFileBytesMax, writeRecordFile } from './record-file.ts';
-import { type IntactLog, intactLog, salvagedBytes, writeSalvagedSegment } from './salvage.ts';
-import { segmentName, segmentNumber } from './segment-files.ts';
+import {
+  type IntactLog,
+  intactLog,
+  lostEntries,
+  salvagedBytes,
+  withCommands,
+  writeSalvagedSegment,
+} from './salvage.ts';
+import { segmentName, segmentNumber, segmentNumbers } from './segment-files.ts';
 import {
   type SnapshotName,
   snapshotNames,
@@ -15,6 +31,15 @@ import {
   writeSnapshotFile,
 } from './snapshot-files.ts';
 import { copyFailed, FinalFailure, noRoom, snapshotOld, storeMisuse } from './store-errors.ts';
+
+/** Where a store is. */
+export interface StorePlace {
+  readonly fileSystem: FileSystem;
+  readonly directory: string;
+  readonly segmentBytes: number;
+  /** The time for the names of copies, UTC ms. */
+  now(): number;
+}
 
 /** An opened directory. A damaged one has no writer. */
 export interface OpenedDirectory {
@@ -26,8 +51,9 @@ export interface OpenedDirectory {
 /** A damaged directory, as {@link StoreDirectory.salvage} needs it. */
 interface DamagedDirectory {
   readonly intact: IntactLog;
+  readonly lost: LostEntries;
   readonly damagedFiles: readonly string[];
-  readonly segmentNumbers: readonly number[];
+  readonly lastSegment: number;
 }
 
 /** The names of the marker files that exist while a wipe is unfinished. A wipe of the `log` keeps the owner's record. */
@@ -37,6 +63,7 @@ type WipeScope = keyof typeof wipingNames;
 
 /** The directory of a store: opens, wipes and salvages it, and keeps its snapshots and the owner's record. */
 export class StoreDirectory {
+  readonly #place: StorePlace;
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #segmentBytes: number;
@@ -49,7 +76,9 @@ export class StoreDirectory {
   #history: Uint8Array | undefined;
   #damagedDirectory: DamagedDirectory | undefined;
 
-  private constructor(fileSystem: FileSystem, directory: string, segmentBytes: number) {
+  private constructor(place: StorePlace) {
+    const { fileSystem, directory, segmentBytes } = place;
+    this.#place = place;
     this.#fileSystem = fileSystem;
     this.#directory = directory;
     this.#segmentBytes = segmentBytes;
@@ -57,8 +86,9 @@ export class StoreDirectory {
   }
 
   /** Reads everything in a locked directory. Throws `STORE_VERSION`, or the file system's errors. */
-  static async open(fileSystem: FileSystem, directory: string, segmentBytes: number): Promise<OpenedDirectory> {
-    const storeDirectory = new StoreDirectory(fileSystem, directory, segmentBytes);
+  static async open(place: StorePlace): Promise<OpenedDirectory> {
+    const { fileSystem, directory } = place;
+    const storeDirectory = new StoreDirectory(place);
     // The last changes of a process that died may be in memory only, and a power cut could keep later ones without them.
     await fileSystem.syncFolder(directory);
     const names = await fileSystem.list(directory);
@@ -80,6 +110,11 @@ export class StoreDirectory {
 
   get owner(): Uint8Array | undefined {
     return this.#owner?.slice();
+  }
+
+  /** What {@link salvage} would drop. Undefined unless the directory is damaged. */
+  get lost(): LostEntries | undefined {
+    return this.#damagedDirectory?.lost;
   }
 
   /** The names of its snapshots and records. */
@@ -111,12 +146,17 @@ export class StoreDirectory {
     this.#history = record;
   }
 
-  /** Copies the store's files into a directory beside this one, which a store can open. Returns its path. */
-  async keepCopy(name: string, isAutomatic: boolean): Promise<string> {
+  /**
+   * Copies the store's files into a directory beside this one, which a store can open. Returns its path. A copy that
+   * nobody has asked for is made only once, however often a server starts with the same log.
+   */
+  async keepCopy(name: string, kind: CopyKind): Promise<string> {
     try {
       await this.#copies.removeDraft();
+      const same = kind === 'requested' ? undefined : await this.#copies.findSame(isOfLog);
+      if (same !== undefined) return same;
       await this.checkRoom('copy');
-      return await this.#copies.keep(await this.#files(), name, isAutomatic);
+      return await this.#copies.keep(await this.#files(), name, kind);
     } catch (error) {
       throw copyFailed(dirname(this.#directory), error);
     }
@@ -128,7 +168,7 @@ export class StoreDirectory {
     const disk = isCopy ? dirname(this.#directory) : this.#directory;
     const freeBytes = await this.#fileSystem.freeBytes?.(disk);
     if (freeBytes === undefined) return;
-    const neededBytes = isCopy ? await this.#copyBytes() : this.#recoveryBytes();
+    const neededBytes = isCopy ? await this.#copyBytes() : await this.#recoveryBytes();
     if (freeBytes < neededBytes) throw noRoom(`a ${purpose} of the log`, disk, neededBytes, freeBytes);
   }
 
@@ -137,9 +177,12 @@ export class StoreDirectory {
     return (await this.#copies.bytesOf(await this.#files())) + this.#segmentBytes;
   }
 
-  #recoveryBytes(): number {
+  /** A damaged log is copied before it is salvaged. */
+  async #recoveryBytes(): Promise<number> {
     const intact = this.#damagedDirectory?.intact;
-    return recordFileBytesMax + (intact === undefined ? 0 : Math.max(this.#segmentBytes, salvagedBytes(intact)));
+    if (intact === undefined) return recordFileBytesMax;
+    const copyBytes = await this.#copies.bytesOf(await this.#files());
+    return recordFileBytesMax + copyBytes + Math.max(this.#segmentBytes, salvagedBytes(intact));
   }
 
   async #files(): Promise<string[]> {
@@ -181,21 +224,21 @@ export class StoreDirectory {
     await this.#fileSystem.syncFolder(this.#directory);
     await removeIfThere(this.#fileSystem, join(this.#directory, wipingName));
     await this.#fileSystem.syncFolder(this.#directory);
-    return new StoreDirectory(this.#fileSystem, this.#directory, this.#segmentBytes).#load([]);
+    return new StoreDirectory(this.#place).#load([]);
   }
 
   /**
    * Keeps the intact part of a damaged directory. The new segment is written first: a crash before that leaves the
    * directory as it was, and afterwards the files to be removed are obsolete.
    */
-  async salvage(): Promise<OpenedDirectory> {
+  async salvage(commands: readonly Uint8Array[]): Promise<OpenedDirectory> {
     if (this.#damagedDirectory === undefined)
       throw storeMisuse(`The log in ${this.#directory} is not damaged: nothing to salvage.`);
-    const { intact, damagedFiles, segmentNumbers } = this.#damagedDirectory;
-    const target = { number: (segmentNumbers.at(-1) ?? 0) + 2, segmentBytes: this.#segmentBytes };
-    await writeSalvagedSegment(this.#fileSystem, this.#directory, intact, target);
+    const { intact, damagedFiles, lastSegment } = this.#damagedDirectory;
+    const target = { number: lastSegment + 2, segmentBytes: this.#segmentBytes };
+    await writeSalvagedSegment(this.#fileSystem, this.#directory, withCommands(intact, commands), target);
     for (const name of damagedFiles) await removeIfThere(this.#fileSystem, join(this.#directory, name));
-    return StoreDirectory.open(this.#fileSystem, this.#directory, this.#segmentBytes);
+    return StoreDirectory.open(this.#place);
   }
 
   async #load(names: readonly string[]): Promise<OpenedDirectory> {
@@ -206,8 +249,12 @@ export class StoreDirectory {
     this.#history = history;
     const found = snapshotNames(names);
     const newest = await this.#newestValid(found);
-    const numbers = names.flatMap((name) => segmentNumber(name) ?? []).sort((a, b) => a - b);
-    const log = await recoverLog(this.#fileSystem, this.#directory, numbers);
+    const numbers = segmentNumbers(names);
+    let tornCopy: string | undefined;
+    const beforeCut = async (): Promise<void> => {
+      tornCopy = await this.#keepTornTail();
+    };
+    const log = await recoverLog(this.#fileSystem, this.#directory, { numbers, beforeCut });
     const damaged = newest === undefined ? found : found.filter(({ index }) => index > newest.index);
     const damage = log.damage ?? owner.damage ?? snapshotDamage(log, newest, damaged);
     const { vote, entries, commitIndex } = log;
@@ -218,15 +265,21 @@ export class StoreDirectory {
       damage,
       ...(commitIndex > 0 && { commitIndex }),
       ...(history !== undefined && { history }),
+      ...(tornCopy !== undefined && { tornCopy }),
     };
     this.#snapshots = found;
     // Nothing is removed from a damaged store, so that it can be examined.
     if (damage !== undefined) {
       const damagedFiles = damaged.map(({ name }) => name);
       if (owner.damage !== undefined) damagedFiles.push(owner.damage.file);
-      const intact = intactLog(log, newest);
-      this.#damagedDirectory = { intact, damagedFiles, segmentNumbers: numbers };
-      return { storeDirectory: this, contents: { ...contents, entries: intact.entries }, writer: undefined };
+      // Making the tail durable may have used up the prepared segment.
+      const left = segmentNumbers(await this.#fileSystem.list(this.#directory));
+      const remains = await readRemains(this.#fileSystem, this.#directory, left);
+      const intact = intactLog(remains, newest);
+      const lost = lostEntries(remains, intact, found[0]?.index ?? 0);
+      this.#damagedDirectory = { intact, lost, damagedFiles, lastSegment: numbers.at(-1) ?? 0 };
+      const kept = { ...contents, vote: intact.vote, entries: intact.entries };
+      return { storeDirectory: this, contents: kept, writer: undefined };
     }
 
     for (const { name } of damaged) await this.#fileSystem.remove(join(this.#directory, name));
@@ -250,6 +303,19 @@ export class StoreDirectory {
     }
     await this.dropReserve();
     return { storeDirectory: this, contents: { ...contents, entries: [] }, writer };
+  }
+
+  /**
+   * Damage to the last batch looks like a torn tail until a seal follows it. A full disk is the usual cause of a torn
+   * write, and must not keep the server down, so there is no copy then.
+   */
+  async #keepTornTail(): Promise<string | undefined> {
+    try {
+      return await this.keepCopy(asideName(this.#place.now()), 'torn');
+    } catch (error) {
+      if (isLicError(error, 'STORE_FULL')) return undefined;
+      throw error;
+    }
   }
 
   #beginWriter(log: RecoveredLog): Promise<LogWriter> {
@@ -291,10 +357,13 @@ export class StoreDirectory {
   }
 }
 
+/** Whether a file has entries or a snapshot. */
+function isOfLog(name: string): boolean {
+  return segmentNumber(name) !== undefined || /^snapshot-.*\.snap$/.test(name);
+}
+
 function isOurs(name: string): boolean {
-  return (
-    segmentNumber(name) !== undefined || /^(snapshot-.*\.snap|(owner|history)\.rec|wiping(-log)?|.*\.tmp)$/.test(name)
-  );
+  return isOfLog(name) || /^((owner|history)\.rec|wiping(-log)?|.*\.tmp)$/.test(name);
 }
 
 /**

@@ -53,6 +53,16 @@ export const recoveryPreviewSchema = z.object({
     })
     .optional()
     .describe("absent if the server can't tell before the recovery"),
+  loss: z
+    .object({
+      keptIndex: z.int().describe('the last log entry that is kept'),
+      lastIndex: z.int().describe('the last entry that the log is known to have had'),
+      summary: z.string(),
+      lines: z.array(z.string()).describe('what is lost, and which changes of access are repeated'),
+    })
+    .nullable()
+    .optional()
+    .describe('what the recovery would lose of a damaged log; null if the log is not damaged'),
 });
 
 export const policySeatsSchema = z.object({

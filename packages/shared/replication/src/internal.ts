@@ -1,4 +1,5 @@
 // Logs on disk, for lic's own packages: files, the lock of a directory, and records. They may change in any version.
+export { type FoundRecord, findRecords, readAroundErrors } from './disk/damaged-files.ts';
 export { lockDirectory } from './disk/directory-lock.ts';
 export { DiskError, FileInDoubt } from './disk/disk-errors.ts';
 export {
@@ -32,3 +33,4 @@ export {
   scanRest,
   sealOffset,
 } from './disk/segment-scan.ts';
+export { SnapshotAge, snapshotAgeMsMax } from './snapshot-age.ts';

@@ -2,6 +2,7 @@ import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces/internal';
 import { type StatusReport, troubleCodeOf } from '@lic/protocol';
 import type { NextStep } from '@lic/protocol/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import type { RecoverySurvey } from './recovery-survey.ts';
 import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
 
@@ -9,10 +10,11 @@ import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
 export interface RecoveryPreview {
   readonly heading: string;
   readonly consequences: readonly string[];
-  /** `licenses` and `opening` as lines. */
+  /** `loss`, `licenses` and `opening` as lines. */
   readonly details: readonly string[];
   readonly licenses?: RecoverySurvey['licenses'];
   readonly opening?: OpeningTimes | undefined;
+  readonly loss?: VerbResult<'recoveryPreview'>['loss'];
   readonly warning: readonly string[];
   readonly nextSteps?: readonly NextStep[];
 }
@@ -21,7 +23,8 @@ const wait =
   'New checkouts will be blocked temporarily, because clients may still be using seats that are missing from the log. Checkouts of each feature resume once its longest reclaim timeout has elapsed.';
 const borrows =
   'Borrowed seats that are missing from the log will be treated as available until the borrowers register them again with `lic borrow FEATURE --present`.';
-const damage = 'If the data directory is damaged, log entries after the damaged point will be lost.';
+const unknownDamage = 'If the data directory is damaged, log entries after the damaged point will be lost.';
+const lostSessions = 'Sessions recorded in the lost entries will be closed (reason: recovered).';
 
 /** The preview of `lic recover SERVER`. */
 export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
@@ -30,7 +33,7 @@ export function previewRecovery(survey: RecoverySurvey): RecoveryPreview {
   if (isLogShared(survey) === true)
     return { heading: `${name} would continue from the shared log:`, consequences: sharedConsequences, ...facts };
   if (others?.length === 0)
-    return { heading: `${name} would continue from its log:`, consequences: singleConsequences, ...facts };
+    return { heading: `${name} would continue from its log:`, consequences: singleConsequences(survey), ...facts };
   return { heading: `${name} would continue alone:`, consequences: triadConsequences(survey), ...facts };
 }
 
@@ -94,7 +97,7 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
     "Data held only by the other servers will be lost. Clients may still be using seats that those servers granted. Those clients' sessions will be closed (reason: recovered).",
     wait,
     borrows,
-    damage,
+    ...damageConsequences(survey),
     'Any running server whose log is behind or has diverged will save a copy of that log and then be resynced.',
     'Any other server that has data must stay stopped until it rejoins.',
     mayBeShared &&
@@ -102,11 +105,17 @@ function triadConsequences(survey: RecoverySurvey): readonly string[] {
   ].filter((text) => text !== false);
 }
 
-const singleConsequences = [
-  `${damage} Sessions recorded in the lost entries will be closed (reason: recovered).`,
-  wait,
-  borrows,
-];
+function singleConsequences(survey: RecoverySurvey): readonly string[] {
+  const [loss, ...more] = damageConsequences(survey);
+  return [...(loss === undefined ? [] : [`${loss} ${lostSessions}`]), ...more, wait, borrows];
+}
+
+function damageConsequences({ preview }: RecoverySurvey): readonly string[] {
+  const loss = 'whyUnknown' in preview ? undefined : preview.loss;
+  if (loss === undefined) return [unknownDamage];
+  if (loss === null) return [];
+  return [loss.summary, 'The damaged log will first be copied to log-aside-TIME in the data directory.'];
+}
 
 const sharedConsequences = [
   "Lost log entries cannot be restored. Clients may still be using seats that were granted in those entries. Those clients' sessions will be closed (reason: recovered).",
@@ -130,10 +139,12 @@ const otherGoneConsequences = [
   'A "recovered" entry will be added to the usage record, and all sign-ins will end.',
 ];
 
-function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening'> {
+function ledgerFacts(survey: RecoverySurvey): Pick<RecoveryPreview, 'details' | 'licenses' | 'opening' | 'loss'> {
   const { licenses, preview } = survey;
   const opening = 'whyUnknown' in preview ? undefined : preview.opening;
-  return { details: [...licenseLines(survey), ...openingLines(survey)], licenses, opening };
+  const loss = 'whyUnknown' in preview ? undefined : preview.loss;
+  const details = [...(loss?.lines ?? []), ...licenseLines(survey), ...openingLines(survey)];
+  return { details, licenses, opening, ...(loss && { loss }) };
 }
 
 function licenseLines({ name, licenses }: RecoverySurvey): readonly string[] {

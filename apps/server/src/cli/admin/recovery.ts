@@ -110,7 +110,10 @@ function notConfirmed(
 
 function printWithWarning({ message, result }: AdminResult, servers: SilentServers, options: AdminOptions): number {
   const advice = newInstanceAdvice(servers);
-  printAnswer({ message, result: { ...result, ...advice } }, options, () => printWarning(advice.warning));
+  printAnswer({ message, result: { ...result, ...advice } }, options, () => {
+    for (const line of verbResults.recover.shape.lines.parse(result['lines']) ?? []) print(plain(line));
+    printWarning(advice.warning);
+  });
   return 0;
 }
 

@@ -67,7 +67,7 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
       ? "The customer's server will start with an empty log."
       : `Log entries up to and including ${lastIndex} were preserved.`,
   );
-  if (keptAt !== null) print(`The damaged file was saved as ${plain(keptAt)}.`);
+  if (keptAt !== null) print(`The damaged log was saved as ${plain(keptAt)}.`);
   print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
   return 0;
 }

@@ -9,6 +9,8 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
+import type { LogLoss } from '../recovery/log-loss.ts';
+import { lossLines, lossSentence } from '../recovery/log-loss-text.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
 import { groupPage } from './group-page.ts';
 import { type LeaderActivityParts, leaderActivity } from './leader-activity.ts';
@@ -54,6 +56,8 @@ export interface QueryServiceParts
     LeaderActivityParts,
     Pick<ServerContext, 'roster' | 'limitKeyOf' | 'logRules' | 'status'> {
   readonly administrators: Pick<Administrators, 'find'>;
+  /** What a recovery would lose of a damaged log. */
+  readonly logLoss?: () => Promise<LogLoss | undefined> | undefined;
 }
 
 /** Answers the read-only admin requests, from what this server has applied. */
@@ -166,11 +170,18 @@ export class QueryService {
     }
   }
 
-  #recoveryPreview(): VerbResult<'recoveryPreview'> {
+  async #recoveryPreview(): Promise<VerbResult<'recoveryPreview'>> {
+    const found = await this.#parts.logLoss?.();
+    const loss = found && {
+      keptIndex: found.keptIndex,
+      lastIndex: found.lastIndex,
+      summary: lossSentence(found),
+      lines: lossLines(found),
+    };
     const { ledger, logRules, status } = this.#parts;
     const { isLogShared } = logRules;
     const { lastIndex = 0, appliedIndex = 0 } = status.consensus?.status() ?? {};
-    const facts = { isLogShared, unappliedEntries: Math.max(0, lastIndex - appliedIndex) };
+    const facts = { isLogShared, unappliedEntries: Math.max(0, lastIndex - appliedIndex), loss: loss ?? null };
     // Such a server continues from the restored log, which it has not read yet.
     const willReread = isLogShared && mayHaveSeenRestore(status.view());
     if (willReread || ledger.summary().licenseHash === null) return facts;

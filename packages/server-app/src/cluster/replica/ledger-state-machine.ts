@@ -1,4 +1,5 @@
 import type { Ledger, LedgerResult } from '@lic/core';
+import { decodeCommand } from '@lic/core/internal';
 import type { Logger, StateMachine } from '@lic/interfaces';
 
 /** The state hash after a log index was applied. */
@@ -82,7 +83,16 @@ export function createLedgerStateMachine(
     },
     hash: () => ledger.hash(),
     hashNotes: () => notes,
+    timeOf,
   };
+}
+
+function timeOf(command: Uint8Array): number | undefined {
+  try {
+    return decodeCommand(command).at;
+  } catch {
+    return undefined;
+  }
 }
 
 /** Yields the chunks, and ends once `kept` has resolved. Throws if it rejects. */

@@ -25,6 +25,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
   const queries = new QueryService({
     administrators,
     usage,
+    logLoss: () => backend.loss?.(),
     activity: () => server().member?.term.sessions?.activity.report(),
     ...context,
   });

@@ -138,7 +138,7 @@ export function watchDataDirectory(context: MemberContext, { self }: JoinedLog, 
       runtime,
       roundMs: timing.roundMs,
       facts: () => ({ self, status: consensus.status(), refusals: peers.refusals() }),
-      isTied: () => backend.rejoin?.isPending() === true,
+      isTied: () => backend.hasLog === true || backend.rejoin?.isPending() === true,
       onLost: () => supervisor.restart(backend.restartForgotten!(lostText)),
     });
   return { checkForOlderCopy, detectors: lostTriad ? [lostTriad] : [] };

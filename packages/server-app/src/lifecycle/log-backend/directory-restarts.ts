@@ -3,16 +3,32 @@ import { encodeDirectoryRecord, generateId, readDirectoryRecord } from '../../cl
 import { DirectoryRecordStore } from '../../cluster/forming/directory-record-store.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
 
+/** The copy of the log that a restart keeps. */
+export interface LogCopy {
+  /** The ending of its name. */
+  readonly name: string;
+  /** Set if no administrator has asked for the restart, so that repeated restarts must not fill the disk. */
+  readonly isAutomatic?: boolean;
+  /** Called with its path, once it is durable. */
+  onKept?(path: string): void;
+}
+
 /**
- * Empties the data directory, which is then resynced from the other servers. The directory stays in its triad, under a
- * fresh incarnation, and comes back as a learner (guarantee M3 Lost disks). A crash in between
+ * Copies the data directory and empties it, so that it is resynced from the other servers. The directory stays in its
+ * triad, under a fresh incarnation, and comes back as a learner (guarantee M3 Lost disks). A crash in between
  * leaves an empty directory, which peers that have formed also accept.
  */
-export function restartResynced(store: LogStore, runtime: Runtime, why: string): RestartRequest {
+export function restartResynced(
+  store: LogStore,
+  runtime: Runtime,
+  { why, copy }: { readonly why: string; readonly copy: LogCopy },
+): RestartRequest {
+  const keepCopy = copyOnce(store, copy);
   return {
     why,
     prepare: () =>
       withStore(store, async () => {
+        await keepCopy();
         // An unreadable record counts as no record: peers that have formed accept the empty directory.
         const record = await readDirectoryRecord(store).catch(() => undefined);
         await store.wipe();
@@ -22,25 +38,14 @@ export function restartResynced(store: LogStore, runtime: Runtime, why: string):
   };
 }
 
-/**
- * Like {@link restartResynced}, for a log with committed entries that the other servers may lack: the directory is
- * copied first. The copy's name ends with `copyName`.
- */
-export function restartSetAside(
-  store: LogStore,
-  runtime: Runtime,
-  { why, copyName }: { readonly why: string; readonly copyName: string },
-): RestartRequest {
-  const resynced = restartResynced(store, runtime, why);
+/** A restart is attempted until it succeeds, and a later attempt may find the directory emptied. */
+function copyOnce(store: LogStore, copy: LogCopy): () => Promise<void> {
   let isCopied = false;
-  return {
-    why,
-    prepare: async () => {
-      // A second attempt must not copy the emptied directory over the first copy.
-      if (!isCopied) await withStore(store, async () => void (await store.keepCopy?.(copyName)));
-      isCopied = true;
-      await resynced.prepare();
-    },
+  return async () => {
+    if (isCopied) return;
+    const path = await store.keepCopy?.(copy.name, { isAutomatic: copy.isAutomatic === true });
+    isCopied = true;
+    if (path !== undefined) copy.onKept?.(path);
   };
 }
 
@@ -52,20 +57,23 @@ export interface RecoveryOptions {
   /** The hash of the license that this server was started with. */
   readonly licenseHash: string;
   readonly why: string;
+  /** Kept if the log is damaged. */
+  readonly copy: LogCopy;
 }
 
 /**
- * Makes the data directory the beginning of a new triad instance, and keeps the intact part of a damaged log. The
- * record is written first, so that after a crash the next start does the rest.
+ * Makes the data directory the beginning of a new triad instance. A damaged log is copied first. One write of the
+ * record decides, and the next start salvages the log, also after a crash.
  */
-export function restartRecovered({ store, runtime, self, licenseHash, why }: RecoveryOptions): RestartRequest {
+export function restartRecovered({ store, runtime, self, licenseHash, why, copy }: RecoveryOptions): RestartRequest {
+  const keepCopy = copyOnce(store, copy);
   return {
     why,
     prepare: () =>
       withStore(store, async (contents) => {
+        if (contents.damage !== undefined) await keepCopy();
         const recordStore = await DirectoryRecordStore.open(store, contents, runtime);
         await recordStore.recover(self, licenseHash);
-        if (contents.damage !== undefined) await store.salvage();
       }),
   };
 }
@@ -77,10 +85,15 @@ export function restartForgotten(store: LogStore, why: string): RestartRequest {
   return {
     why,
     prepare: () =>
-      withStore(store, async ({ entries, snapshot, damage }) => {
-        if (entries.length === 0 && snapshot === undefined && damage === undefined) await store.wipe();
+      withStore(store, async (contents) => {
+        if (isBlank(contents)) await store.wipe();
       }),
   };
+}
+
+/** Whether a store has no log, not even a damaged one. */
+export function isBlank({ entries, snapshot, damage }: StoreContents): boolean {
+  return entries.length === 0 && snapshot === undefined && damage === undefined;
 }
 
 /** Opens the store of a stopped server for one piece of work. */

@@ -1,6 +1,8 @@
 import { needsSharedLog } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { asideName } from '@lic/runtime/internal/files';
 import { restoredEntry } from '../../admin/backup/restore-data-directory.ts';
+import type { LogLoss } from '../../admin/recovery/log-loss.ts';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import { FormationOverride } from '../../cluster/forming/formation-override.ts';
 import { formTriad } from '../../cluster/forming/forming.ts';
@@ -43,6 +45,14 @@ export class LocalLogBackend implements LogBackend {
     return this.#directory?.rejoin;
   }
 
+  get hasLog(): boolean {
+    return this.#directory?.isBlank === false;
+  }
+
+  async loss(): Promise<LogLoss | undefined> {
+    return this.#directory?.loss();
+  }
+
   async open(license: LicenseService): Promise<InitialLicense> {
     const { runtime, logger, store, usage } = this.#options;
     const contents = await openForRejoin(store, usage);
@@ -50,7 +60,7 @@ export class LocalLogBackend implements LogBackend {
     const limit = needsSharedLog(initial.license);
     if (limit !== null) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
     // An unreadable record is refused with its reason when the triad is joined.
-    this.#directory = await DataDirectory.open(store, contents, { runtime, logger });
+    this.#directory = await DataDirectory.open({ store, runtime, logger, usage }, contents);
     const throughIndex = contents.entries.at(-1)?.index ?? contents.snapshot?.index ?? Number.POSITIVE_INFINITY;
     return { license: initial, throughIndex };
   }
@@ -85,7 +95,12 @@ export class LocalLogBackend implements LogBackend {
   }
 
   restartResynced(why: string): RestartRequest {
-    return restartResynced(this.#options.store, this.#options.runtime, why);
+    const { store, runtime, logger } = this.#options;
+    const onKept = (path: string): void => logger.warn('copied the log before the resync', { path });
+    return restartResynced(store, runtime, {
+      why,
+      copy: { name: asideName(runtime.now()), isAutomatic: true, onKept },
+    });
   }
 
   restartForgotten(why: string): RestartRequest {

@@ -40,6 +40,7 @@ function isolatedServer(changes: Partial<LocalRecoveryVerbsParts> = {}) {
     directory: () => ({
       facts: { directory: 'formed', isRecovering: false, damage: undefined },
       recordStore: undefined,
+      loss: async () => undefined,
     }),
     joined: Promise.resolve(),
     restart,

@@ -2,10 +2,10 @@ import { errorMessage, isLicError, LicError, type LogStore } from '@lic/interfac
 import { absentIncarnation } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import { asideName } from '@lic/runtime/internal/files';
+import { lossLines, lossSentence } from '../../admin/recovery/log-loss-text.ts';
 import {
   checkRecovery,
   checkResync,
-  hasOtherHistory,
   isSupersededBy,
   type RecoveredPeer,
   refusesLeader,
@@ -20,14 +20,14 @@ import { type FormationOverride, formationOverrideMs } from '../../cluster/formi
 import { restartAsIs } from '../../cluster/replica/restart-request.ts';
 import { recordsAsidePath } from '../../usage/records-aside.ts';
 import type { DataDirectory } from './data-directory.ts';
-import { restartRecovered, restartResynced, restartSetAside } from './directory-restarts.ts';
+import { restartRecovered, restartResynced } from './directory-restarts.ts';
 import { restartRejoined } from './rejoin-steps.ts';
 
 export interface LocalRecoveryVerbsParts extends RecoveryContext {
   readonly store: LogStore;
   readonly override: FormationOverride;
   /** Undefined until it is open. */
-  readonly directory: () => Pick<DataDirectory, 'facts' | 'recordStore'> | undefined;
+  readonly directory: () => Pick<DataDirectory, 'facts' | 'recordStore' | 'loss'> | undefined;
 }
 
 /** The verbs of a server that has its log on a disk of its own. */
@@ -39,24 +39,23 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
   }
 
   async repair({ name: server, others, stepsAfterRepair }: AskedServer): Promise<OutcomeOf<'repair'>> {
-    const { restart, store, runtime } = this.#parts;
+    const { restart } = this.#parts;
     const nextSteps = await stepsAfterRepair();
     const condition = this.#condition();
     const repair = repairOf(condition, server);
-    let kept = '';
+    let copy: string | undefined;
     if (repair.kind === 'refill') {
       checkResync(server, await others());
-      if (hasOtherHistory(condition)) await this.#checkRoom('copy', server);
+      await this.#checkRoom('copy', server);
       const why = `${server} is being resynced from the other servers. ${repair.why}`;
-      if (hasOtherHistory(condition)) kept = ` It keeps a copy of its log as log-${this.#setAside(why)}.`;
-      else restart(restartResynced(store, runtime, why));
+      copy = this.#setAside(why);
     } else restart(restartAsIs(`${server} is reopening its data directory. ${repair.why}`));
     return {
       message:
         repair.kind === 'refill'
-          ? `${server} is discarding its data and is being resynced from the other servers.${kept} It can't vote until it has caught up and both other servers have accepted it. Reason for the repair: ${repair.why}`
+          ? `${server} is discarding its data and is being resynced from the other servers.${keptSentence(copy)} It can't vote until it has caught up and both other servers have accepted it. Reason for the repair: ${repair.why}`
           : `${server} is reopening its data directory, without a process restart. Reason for the repair: ${repair.why}`,
-      result: { server, repair: repair.kind, why: repair.why, nextSteps },
+      result: { server, repair: repair.kind, why: repair.why, ...(copy && { copy }), nextSteps },
     };
   }
 
@@ -113,11 +112,14 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const peers = await others();
     checkRecovery(condition, server, peers);
     await this.#checkRoom('recovery', server);
+    const loss = await this.#parts.directory()?.loss();
     // The others go first, because the new instance has no links to them. After a crash the command can be repeated.
     const superseded = await supersedeOthers({ refusesLeader: refusesLeader(condition) });
     const why = `${server} was recovered by an operator. It continues alone as a new triad instance.`;
-    restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why }));
-    const lost = damage === undefined ? '' : ` The log entries after the damage in ${damage.file} are lost.`;
+    const name = asideName(runtime.now());
+    restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why, copy: { name } }));
+    const copy = damage && this.#directoryOfCopy(name);
+    const lost = loss === undefined ? '' : ` ${lossSentence(loss)}${keptSentence(copy)}`;
     const resynced =
       superseded.length === 0
         ? ''
@@ -126,7 +128,12 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
       superseded.length === peers.length ? '' : ' Any other server that has data must stay stopped until it rejoins.';
     return {
       message: `${server} continues alone as a new triad instance.${lost} Sessions that are not in the log have ended. \`lic status\` shows when each feature opens.${resynced}${rest}`,
-      result: { server, damage: damage === undefined ? null : { ...damage } },
+      result: {
+        server,
+        damage: damage === undefined ? null : { ...damage },
+        ...(copy && { copy }),
+        ...(loss && { lines: lossLines(loss) }),
+      },
     };
   }
 
@@ -154,12 +161,17 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     });
   }
 
-  /** Restarts this server with an empty log, and keeps a copy. Returns the ending of the copy's name. */
-  #setAside(why: string): string {
+  /** Restarts this server with an empty log, and keeps a copy. Returns the copy's directory. */
+  #setAside(why: string): string | undefined {
     const { restart, store, runtime } = this.#parts;
-    const copyName = asideName(runtime.now());
-    restart(restartSetAside(store, runtime, { why, copyName }));
-    return copyName;
+    const name = asideName(runtime.now());
+    restart(restartResynced(store, runtime, { why, copy: { name } }));
+    return this.#directoryOfCopy(name);
+  }
+
+  /** Undefined if the store makes no copies. */
+  #directoryOfCopy(name: string): string | undefined {
+    return this.#parts.store.keepCopy === undefined ? undefined : `log-${name}`;
   }
 
   async form({ name: server, nameOf }: AskedServer): Promise<OutcomeOf<'form'>> {
@@ -203,4 +215,8 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     };
     return { ...directory, ...conditionOf(this.#parts.status) };
   }
+}
+
+function keptSentence(copy: string | undefined): string {
+  return copy === undefined ? '' : ` It keeps a copy of its log as ${copy} in its data directory.`;
 }

@@ -1,4 +1,5 @@
 import type { Cause, Consensus, ConsensusContext, Member, TroubleCode } from '@lic/interfaces';
+import type { LogLoss } from '../../admin/recovery/log-loss.ts';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
 import type { FormedRecord } from '../../cluster/forming/directory-record.ts';
 import type { LicenseService, VerifiedLicense } from '../../cluster/license/license-service.ts';
@@ -20,6 +21,10 @@ export interface LogBackend {
   readonly recovery: Recovery;
   /** Undefined if there is no data directory, and until it is open. */
   readonly rejoin?: Rejoin | undefined;
+  /** Whether the data directory had a log at the start, even a damaged one. */
+  readonly hasLog?: boolean;
+  /** What a recovery would lose of a damaged log. Undefined if there is no damage. */
+  loss?(): Promise<LogLoss | undefined>;
   /** Opens the data directory, if there is one, and finds the license to start with. */
   open(license: LicenseService): Promise<InitialLicense>;
   /**

@@ -28,7 +28,10 @@ export interface LostTriadDetectorParts {
   readonly runtime: Runtime;
   readonly roundMs: number;
   readonly facts: () => LostTriadFacts;
-  /** Whether an operator has chosen this instance, so that servers of another one prove nothing. */
+  /**
+   * Whether the directory stays in its instance whatever the peers do: an operator has chosen it, or it has a damaged
+   * log, which consensus reports as empty.
+   */
   readonly isTied?: () => boolean;
   /** Called once, when {@link hasLostTriad}. */
   readonly onLost: () => void;

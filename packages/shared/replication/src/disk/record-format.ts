@@ -135,6 +135,11 @@ export function sizeOfRecord(view: DataView, offset: number): number | undefined
   return payloadBytes > payloadBytesMax ? undefined : recordBytes(payloadBytes);
 }
 
+/** The CRC that the record at `offset` claims to have. */
+export function storedCrc(view: DataView, offset: number): number {
+  return view.getUint32(offset + at.crc, true);
+}
+
 /**
  * Decodes the record of `size` bytes at `offset` and checks it against the chain. Returns undefined if it is damaged.
  * An entry's data is a view of `bytes`, since many small copies would take longer than everything else. Zeroes the
@@ -147,7 +152,7 @@ export function decodeRecord(
   size: number,
   chain: number,
 ): LogRecord | undefined {
-  const crc = view.getUint32(offset + at.crc, true);
+  const crc = storedCrc(view, offset);
   view.setUint32(offset + at.crc, 0, true);
   if (crc32(bytes.subarray(offset, offset + size), chain) !== crc) return undefined;
   const index = getInteger(view, offset + at.index);
@@ -192,6 +197,11 @@ export function provenBatch(
   if (crc32(copy, segmentNumber >>> 0) !== own) return undefined;
   const batch = getInteger(view, offset + at.index);
   return type === types.seal ? batch : batch - 1;
+}
+
+/** Whether the valid mark at `offset` is a footer, and not a seal. */
+export function isFooter(view: DataView, offset: number): boolean {
+  return view.getUint8(offset + at.type) === types.footer;
 }
 
 /** The commit index in the valid footer or seal at `offset`. It takes the place of an entry's term. */

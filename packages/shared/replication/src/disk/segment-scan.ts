@@ -3,6 +3,7 @@ import { readFully } from './file-system.ts';
 import {
   commitIndexOfMark,
   decodeRecord,
+  isFooter,
   type LogRecord,
   provenBatch,
   recordHeaderBytes,
@@ -92,6 +93,8 @@ export interface SegmentRest {
   readonly isUsed: boolean;
   /** The newest batch that is proved to have been synced; -1: none. */
   readonly provenBatch: number;
+  /** Whether the footer of the next batch is there, although that batch is invalid. */
+  readonly hasNextFooter: boolean;
   /** Whether the last valid batch has its seal. */
   readonly isSealed: boolean;
   /** The commit index in that seal, or 0. */
@@ -122,6 +125,7 @@ export async function scanRest(
   let isSealed = false;
   let commitIndex = 0;
   let isUsed = false;
+  let hasNextFooter = false;
   let proven = -1;
   // Windows overlap by one mark, so that none is cut in two.
   for (let start = offset; ; start += bytes.byteLength - recordHeaderBytes) {
@@ -131,6 +135,7 @@ export async function scanRest(
       for (let at = 0; at + recordHeaderBytes <= count; at += 8) {
         const proof = provenBatch(bytes, view, at, number) ?? -1;
         proven = Math.max(proven, proof);
+        if (proof >= 0 && proof === batch && isFooter(view, at)) hasNextFooter = true;
         if (start + at !== seal || proof !== batch) continue;
         isSealed = true;
         commitIndex = commitIndexOfMark(view, at);
@@ -138,5 +143,5 @@ export async function scanRest(
     }
     if (count < bytes.byteLength) break;
   }
-  return { isUsed, provenBatch: proven, isSealed, commitIndex };
+  return { isUsed, provenBatch: proven, hasNextFooter, isSealed, commitIndex };
 }

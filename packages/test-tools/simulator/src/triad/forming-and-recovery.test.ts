@@ -158,6 +158,9 @@ describe('lic repair', () => {
         await cluster.during(broken.stop(), 5_000);
         broken.disk.forgetFailures();
         await cluster.during(broken.start());
+        await cluster.run(1_000);
+        // Without its copy, the repair has removed nothing.
+        expect(await ask(cluster, broken, { verb: 'repair' })).toMatchObject({ t: 'adminAnswer' });
       }
       await cluster.until('the server to count again', () => allCount(cluster), 60_000);
     },
@@ -350,6 +353,7 @@ describe('lic recover', () => {
     expect(await ask(cluster, leader, { verb: 'repair' })).toMatchObject({ code: 'REPAIR_NOT_POSSIBLE' });
     expect(await ask(cluster, leader, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
     await cluster.leader();
+    await cluster.run(500);
     const { ledger, consensus } = leader.server.inspect();
     expect(consensus?.trouble).toBeNull();
     expect(ledger.summary().isOpen).toBe(false);

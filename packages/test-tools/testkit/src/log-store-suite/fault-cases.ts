@@ -250,7 +250,8 @@ export function damageCases({ describe, it }: Cases, withSubject: WithSubject): 
         const salvaged = await next.salvage();
         expect(salvaged).toEqual({ ...damaged, damage: undefined });
         const last = salvaged.entries.length;
-        expect(last).toBeLessThanOrEqual(19);
+        // A store may lose nothing if the damage has hit no entry.
+        expect(last).toBeLessThanOrEqual(20);
         expect(shape(salvaged.entries)).toEqual(shape(entries(1, last)));
         expect([...((await next.readOwner()) ?? [])]).toEqual([7]);
         expect(await outcome(next.salvage())).toBe('STORE_MISUSE');

@@ -20,6 +20,8 @@ interface DirectoryChange {
 
 /** A segment that is preallocated in the background. No write waits for it. */
 const preparingName = 'log-next.tmp';
+/** The path of a file in a copy of a log, whose files have the same names as the log's own. */
+const copyPattern = /^[/\\][^/\\]+-(aside-[^/\\]+|copy\.tmp)[/\\]/;
 
 /**
  * An in-memory file system with the faults of a real disk. A power cut keeps any subset of the unsynced sectors and
@@ -202,7 +204,7 @@ export class SimulatedDisk {
 
   /** Replaces a file's bytes or recreates a lost file, bypassing the process. */
   restore(name: string, bytes: Uint8Array): void {
-    const path = [...this.#entries.keys()].find((each) => nameOf(each) === name) ?? `${this.#directory}/${name}`;
+    const path = this.#ownPaths().find((each) => nameOf(each) === name) ?? `${this.#directory}/${name}`;
     const file = SimulatedFile.holding(path, bytes);
     this.#entries.set(path, file);
     this.#durableEntries.set(path, file);
@@ -227,9 +229,14 @@ export class SimulatedDisk {
     this.#replace(copyOf(to.#durableEntries), 'roll back');
   }
 
-  /** The names of the files that processes see, in order. */
+  /** The names of the files that processes see, in order, except those in copies of a log. */
   names(): string[] {
-    return [...this.#entries.keys()].map((path) => nameOf(path)).sort();
+    return this.#ownPaths().map(nameOf).sort();
+  }
+
+  /** The paths that a bare file name can mean. */
+  #ownPaths(): string[] {
+    return [...this.#entries.keys()].filter((path) => !copyPattern.test(path));
   }
 
   /** The files and directories in a directory. A directory exists as long as it holds a file. */
@@ -320,7 +327,7 @@ export class SimulatedDisk {
   }
 
   #find(path: string, mode: OpenMode): SimulatedFile {
-    this.#directory = directoryOf(path);
+    if (!copyPattern.test(path)) this.#directory = directoryOf(path);
     const found = this.#entries.get(path);
     if (found === undefined && (mode === 'read' || mode === 'update')) throw failure('ENOENT', path);
     if (found !== undefined && mode === 'create') throw failure('EEXIST', path);
@@ -337,7 +344,7 @@ export class SimulatedDisk {
   }
 
   protected fileOf(name: string): SimulatedFile {
-    for (const [path, file] of this.#entries) if (nameOf(path) === name) return file;
+    for (const path of this.#ownPaths()) if (nameOf(path) === name) return this.#require(path);
     throw new Error(`simulated disk: no file ${name}`);
   }
 

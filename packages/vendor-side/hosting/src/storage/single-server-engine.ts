@@ -55,7 +55,10 @@ export class SingleServerEngine<Result> implements Engine {
     this.members = [{ ...context.self, voter: true }];
     this.term = Math.max(endOf(contents).term, (parts.writer.term ?? 1) - 1);
     this.#commitIndex = endOf(contents).index;
-    this.#compaction = new Compaction({ machine, logger: context.logger, onReady: () => this.#write() }, contents);
+    this.#compaction = new Compaction(
+      { machine, runtime: context.runtime, logger: context.logger, onReady: () => this.#write() },
+      contents,
+    );
     this.#applier = new Applier(machine, context.runtime, {
       onResult: (entry, result) => events.onApplied(entry, result),
       onOwnEntry: () => {},

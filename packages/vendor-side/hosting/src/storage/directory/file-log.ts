@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { type FileSystem, LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
 import { systemErrorKind } from '@lic/interfaces/internal';
-import { closeQuietly, sealOffset, writeFully } from '@lic/replication/internal';
+import { closeQuietly, readAroundErrors, sealOffset, writeFully } from '@lic/replication/internal';
 import { replaceAtomically } from '@lic/runtime/internal/files';
 import {
   type CustomerLog,
@@ -12,7 +12,7 @@ import {
   logMissing,
   type Salvage,
 } from '../customer-log.ts';
-import { readFile, replaceFile, unlessMissing } from './files.ts';
+import { replaceFile, unlessMissing } from './files.ts';
 import { decodeLog, encodeBatch, encodeLog, encodeSeal, type LogEnd, type LogFile } from './log-format.ts';
 
 /** Where a customer's log is. */
@@ -49,6 +49,13 @@ export class FileLog implements CustomerLog {
       const log = await readLog(this.#place);
       if (log === undefined) throw logMissing(this.#place.label);
       const record = this.#recordOfWhole(log);
+      // Damage to a last batch without a seal looks the same. A full disk, the usual cause, must not stop the customer.
+      if (log.isTorn)
+        await copyLog(this.#place, `${this.#place.path}.torn-${endOf(log.contents).index + 1}`).catch(
+          (error: unknown) => {
+            if (systemErrorKind(error) !== 'noSpace') throw error;
+          },
+        );
       // Without a seal, the last batch may be in the page cache only, and after a failed sync no later one would store
       // it. A new file makes it durable before anybody sees its effects, and drops a torn tail.
       const end = log.isSealed ? log.end : await writeLog(this.#place, record, log.contents);
@@ -74,11 +81,11 @@ export class FileLog implements CustomerLog {
         await fileSystem.syncFolder(dirname(path));
         return { damage, lastIndex: 0, keptAt };
       }
-      // A file with a bad sector can't be copied, which must not prevent the recovery.
-      const bytes = await readFile(fileSystem, path).catch(() => undefined);
-      if (bytes !== undefined) await replaceFile(fileSystem, keptAt, bytes);
+      await copyLog(this.#place, keptAt).catch((error: unknown) => {
+        throw asRefusal(error, path);
+      });
       await writeLog(this.#place, log.record, log.contents);
-      return { damage, lastIndex, keptAt: bytes === undefined ? null : keptAt };
+      return { damage, lastIndex, keptAt };
     });
   }
 
@@ -160,6 +167,18 @@ export async function readLog({ fileSystem, path }: Omit<LogPlace, 'label'>): Pr
   if (file === undefined) return undefined;
   try {
     return await decodeLog(file, path);
+  } finally {
+    await closeQuietly(file);
+  }
+}
+
+/** Copies a log file durably. Sectors that can't be read become zeros. */
+async function copyLog({ fileSystem, path }: LogPlace, to: string): Promise<void> {
+  const file = await fileSystem.open(path, 'read');
+  try {
+    const bytes = new Uint8Array(await file.sizeBytes());
+    await readAroundErrors(file, bytes, 0);
+    await replaceFile(fileSystem, to, bytes);
   } finally {
     await closeQuietly(file);
   }

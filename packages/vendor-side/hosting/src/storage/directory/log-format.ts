@@ -39,6 +39,8 @@ export interface LogFile {
   readonly end: LogEnd;
   /** Whether the last batch is known to be synced. */
   readonly isSealed: boolean;
+  /** Whether parts of a batch follow the last valid one. */
+  readonly isTorn: boolean;
   /** Where something that was synced can't be read; null if the file is whole. */
   readonly damageOffset: number | null;
 }
@@ -79,6 +81,7 @@ export async function decodeLog(file: OpenFile, path: string): Promise<LogFile> 
     ...partsOf(batches),
     end: start,
     isSealed: false,
+    isTorn: false,
     damageOffset,
   });
   try {
@@ -88,7 +91,8 @@ export async function decodeLog(file: OpenFile, path: string): Promise<LogFile> 
     });
     const rest = await scanRest(file, { number: segmentNumber, offset: end.offset, batch: end.batch });
     if (end.batch < baseBatches || rest.provenBatch > end.batch) return damagedAt(end.brokenOffset);
-    return { ...partsOf(batches), end, isSealed: rest.isSealed, damageOffset: null };
+    const isTorn = end.brokenOffset > end.offset || rest.hasNextFooter;
+    return { ...partsOf(batches), end, isSealed: rest.isSealed, isTorn, damageOffset: null };
   } catch (error) {
     if (isUnreadable(error)) return damagedAt(error.offset);
     throw error;

@@ -1,4 +1,5 @@
-import { LicError } from '@lic/interfaces';
+import { createHash } from 'node:crypto';
+import { LicError, type LogEntry } from '@lic/interfaces';
 import {
   type CustomerLog,
   endOf,
@@ -64,12 +65,28 @@ export class TenureLog implements CustomerLog {
     };
   }
 
+  /** Cuts the log at its first gap. The entries after the gap are first saved in a document, one line of JSON each. */
   async salvage(): Promise<Salvage> {
     this.#assertClosed();
-    const { contents, damage } = readablePartOf(await this.#read());
+    const loaded = await this.#read();
+    const { contents, damage } = readablePartOf(loaded);
     const lastIndex = endOf(contents).index;
-    if (damage !== null) await this.#writer.write({ kind: 'cutLog', lastIndex });
-    return { damage, lastIndex, keptAt: null };
+    if (damage === null) return { damage, lastIndex, keptAt: null };
+    const keptAt = await this.#keep(loaded.contents.entries.slice(contents.entries.length));
+    await this.#writer.write({ kind: 'cutLog', lastIndex });
+    return { damage, lastIndex, keptAt };
+  }
+
+  /** The name depends on the contents, so a repeated attempt makes no second copy, and replaces no other. */
+  async #keep(entries: readonly LogEntry[]): Promise<string | null> {
+    if (entries.length === 0) return null;
+    const lines = entries.map(({ index, term, data }) =>
+      JSON.stringify({ index, term, command: Buffer.from(data).toString() }),
+    );
+    const contents = Buffer.from(`${lines.join('\n')}\n`);
+    const name = `log.damaged-${createHash('sha256').update(contents).digest('hex').slice(0, 16)}`;
+    await this.#writer.write({ kind: 'writeDocument', name, contents });
+    return `the customer's document ${name}`;
   }
 
   /** Erases the log with all other data of the customer. */

@@ -1,0 +1,70 @@
+// The changes of administrators and of the policy in the lost part of a log. A recovery repeats them, so that nobody
+// regains access (guarantee M5 Recovery).
+import type { Ledger, LedgerCommand, UsageLine } from '@lic/core';
+import { adminKeyOf, decodeCommand, encodeCommand } from '@lic/core/internal';
+import { parsePolicy } from '@lic/core/internal/policy-text';
+import type { LogEntry, Runtime } from '@lic/interfaces';
+import { generateId } from '../../cluster/forming/directory-record.ts';
+
+export type AccessChange = Extract<LedgerCommand, { kind: 'admin' | 'policy' }>;
+
+/** The command that has led to a record, if it changes access. */
+export function accessChangeOf(record: UsageLine): AccessChange | undefined {
+  const at = Date.parse(record.at);
+  if (record.kind === 'policy') return policyChange(at, record.text);
+  if (record.kind !== 'administrator') return undefined;
+  const { name, role, key, until } = record;
+  if (role === undefined || key === undefined) return { kind: 'admin', at, name };
+  return { kind: 'admin', at, name, right: { key, role, ...(until !== undefined && { untilMs: Date.parse(until) }) } };
+}
+
+function policyChange(at: number, text: string): AccessChange | undefined {
+  try {
+    return { kind: 'policy', at, text, document: parsePolicy(text) };
+  } catch {
+    // Another version has accepted this text. The preview lists the change as lost.
+    return undefined;
+  }
+}
+
+/** The changes of access among log entries, from a time on. */
+export function accessChangesIn(entries: readonly LogEntry[], fromMs: number): readonly AccessChange[] {
+  return entries.flatMap(({ kind, data }) => {
+    try {
+      const command = kind === 'command' ? decodeCommand(data) : undefined;
+      return (command?.kind === 'admin' || command?.kind === 'policy') && command.at >= fromMs ? [command] : [];
+    } catch {
+      // A later version has written this command.
+      return [];
+    }
+  });
+}
+
+/**
+ * Applies changes to a ledger that has reached `index`, and returns the commands that it has accepted. They keep the
+ * ledger's time.
+ */
+export async function repeatAccessChanges(
+  ledger: Ledger,
+  changes: readonly AccessChange[],
+  { index, runtime }: { readonly index: number; readonly runtime: Runtime },
+): Promise<readonly AccessChange[]> {
+  const { licenseTimeMs: at, licenseHash } = ledger.summary();
+  if (licenseHash === null) return [];
+  const accepted: AccessChange[] = [];
+  const refusalOf = async (change: AccessChange): Promise<string | undefined> => {
+    const command = encodeCommand({ ...change, at });
+    await ledger.prepare(command);
+    const { reply } = ledger.apply(index + accepted.length + 1, command);
+    if (reply.kind === 'rejected') return reply.code;
+    accepted.push({ ...change, at });
+    return undefined;
+  };
+  for (const change of changes) {
+    if ((await refusalOf(change)) !== 'LAST_ADMINISTRATOR' || change.kind !== 'admin') continue;
+    // The successor's entry is lost, and the ledger keeps its last admin. So that one gets a secret that nobody has.
+    const { publicKey: key } = await adminKeyOf(generateId(runtime));
+    await refusalOf({ ...change, right: { key, role: 'admin' } });
+  }
+  return accepted;
+}
