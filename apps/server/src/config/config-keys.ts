@@ -227,7 +227,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       snapshotEntries: z.int().min(10).optional().meta({
         default: '16 384',
         description:
-          'The number of log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers take their snapshots at different times.',
+          'The number of log entries between snapshots, at least 10. The interval grows if snapshots exceed 1 MiB. The servers take their snapshots at different times, and at least daily if there are new entries.',
       }),
       usage: z
         .strictObject({
