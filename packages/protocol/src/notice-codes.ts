@@ -143,7 +143,7 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes that are newer than that copy are missing.',
+      'All servers are running on an older copy of their data. Checkouts, borrowed seats and changes that are newer than that copy are missing. The servers have closed checkouts as after a recovery, so that no seat is granted twice.',
     advice:
       'Start any server that is down. If all servers are already running, stop them and restore their most recent data directories. If those directories are lost, run `lic recover --rolled-back`.',
   },

@@ -19,6 +19,7 @@ async function recoveredSite() {
     first,
     second,
     third,
+    stop: (rank: number) => cluster.server(rank).kill(),
     start: (...ranks: readonly number[]) =>
       cluster.during(Promise.all(ranks.map((rank) => cluster.server(rank).start()))).then(() => cluster.run(3_000)),
     async [Symbol.asyncDispose]() {
@@ -61,6 +62,7 @@ it('a second instance gives way to the recovered one', async () => {
     'lic repair primary --join secondary-2': { on: first, asksFirst: true },
     'lic repair secondary-1 --join secondary-2': { on: second, asksFirst: true },
     'lic repair secondary-2 --join primary': notChosen,
+    'lic recover --other-gone': notChosen,
   });
   await third.untilStatus(/^In sync/);
 });
@@ -72,7 +74,28 @@ it('the recovered server gives way to the second instance', async () => {
   await follow(first, 'OTHER_INSTANCE', {
     'lic repair primary --join secondary-2': notChosen,
     'lic repair secondary-1 --join secondary-2': notChosen,
-    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'A new leader restarts this wait' },
+    'lic repair secondary-2 --join primary': { on: third, asksFirst: true, shows: 'its own reclaim timeout' },
+    'lic recover --other-gone': notChosen,
   });
   await first.untilStatus(/^In sync/);
+});
+
+it('the second instance grants again once an administrator confirms that the recovered server is gone', async () => {
+  await using site = await recoveredSite();
+  const { first, third, start, stop } = site;
+  await start(1, 2);
+  await first.untilStatus(/denies new checkouts/);
+  const preview = await first.lic('recover', '--other-gone');
+  expect(preview).toMatchObject({ code: 2, stderr: expect.stringMatching(/still running.*stopped on secondary-2/s) });
+  const early = await first.lic('recover', '--other-gone', '--yes');
+  expect(early).toMatchObject({ code: 1, stderr: expect.stringContaining('RECOVER_NOT_POSSIBLE') });
+  expect((await third.lic('recover', '--other-gone')).stderr).toContain('would be rejected');
+  expect(await first.lic('recover', 'primary', '--other-gone')).toMatchObject({ code: 2 });
+
+  stop(3);
+  await first.untilStatus(/Once the other instance is gone/);
+  await follow(first, 'OTHER_INSTANCE', {
+    'lic recover --other-gone': { asksFirst: true, shows: 'the other instance is gone' },
+  });
+  await first.untilStatus(/^Degraded: .*term \d+\.$/m);
 });

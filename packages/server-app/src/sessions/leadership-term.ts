@@ -16,17 +16,17 @@ export interface Recovery {
   done(): Promise<void>;
 }
 
-/** Why a recovery is committed. Only `rivalGone` ends the yielding to another instance. */
-type RecoveryCause = 'lostEntries' | 'rivalGone';
+/** Why a recovery is committed. `requested`: by an operator or a host. Only `rivalGone` ends the yielding. */
+export type RecoveryCause = 'requested' | 'rollback' | 'rivalGone';
 
-/** The check of a shared log for lost entries. */
+/** The check of the log for lost entries. */
 export interface LossCheck {
   /** Resolves to whether a loss is proved. It waits for peers only in the first seconds after the server's start. */
   beforeServing(): Promise<boolean>;
   /** Undefined if sessions may propose now. Otherwise it settles like `ProposalGate.wait`, after any recovery. */
   beforeProposing(): Promise<void> | undefined;
   /** Called once a recovery is in the log. */
-  recovered(): void;
+  recovered(cause: RecoveryCause): void;
 }
 
 /** The steps at the beginning of a term that depend on who runs the server. */
@@ -120,7 +120,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
    * Records that the log may have lost entries. Each feature opens again when its wait is over.
    * Throws `NOT_IN_CONTROL`, and what `Propose` throws.
    */
-  async recover(cause: RecoveryCause = 'lostEntries'): Promise<void> {
+  async recover(cause: RecoveryCause = 'requested'): Promise<void> {
     const term = this.#term;
     if (term === null || this.#sessions === undefined)
       throw new LicError('NOT_IN_CONTROL', 'This server is not serving requests now. Send the request to the leader.', {
@@ -160,7 +160,8 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
       if (this.#term !== term) return;
       if (ledger.summary().licenseHash === null) await this.#initialize();
       if (hooks.catchUp !== undefined) await hooks.catchUp();
-      if (hasLostEntries || recovery.isDue()) await this.#recover('lostEntries');
+      if (recovery.isDue()) await this.#recover('requested');
+      else if (hasLostEntries) await this.#recover('rollback');
       // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
       const missed = this.#newOpening(this.#waitedMs());
       if (!ledger.summary().isOpen && missed.isDue) await missed.commit();
@@ -240,7 +241,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
     if (reply.kind === 'rejected') throw refusalError(reply);
     if (endsYielding) rivals.yieldingEnded();
     rivals.recoveredMs = runtime.monotonic();
-    this.#parts.losses?.recovered();
+    this.#parts.losses?.recovered(cause);
     await recovery.done();
     logger.warn(
       'this triad was recovered: the log may have lost entries, and checkouts wait until their grants have expired',

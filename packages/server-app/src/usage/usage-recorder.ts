@@ -68,8 +68,7 @@ export class UsageRecorder {
   #asked = 0;
   /** A file has begun since old ones were last deleted. */
   #isDeletionDue = false;
-  /** Called once with the last record that the files had before this run. */
-  onFound: ((mark: UsageMark) => void) | undefined;
+  #onOpened: (() => void) | undefined;
 
   constructor(parts: UsageRecorderParts) {
     this.#parts = parts;
@@ -135,6 +134,16 @@ export class UsageRecorder {
     this.#begin();
     await this.#work;
     return this.read(this.#directory.records + 1);
+  }
+
+  /** Opens the files, and returns the last record that they had before this run. It waits while the disk fails. */
+  async lastBeforeRun(): Promise<UsageMark | undefined> {
+    if (!this.#isOpen)
+      await new Promise<void>((resolve) => {
+        this.#onOpened = resolve;
+        this.#begin();
+      });
+    return this.#directory.found;
   }
 
   /** Reads records from this one on. */
@@ -214,9 +223,7 @@ export class UsageRecorder {
 
   async #open(): Promise<void> {
     await this.#directory.open();
-    const mark = this.#directory.found;
-    if (mark !== undefined) this.onFound?.(mark);
-    this.onFound = undefined;
+    this.#onOpened?.();
   }
 
   #later(): void {

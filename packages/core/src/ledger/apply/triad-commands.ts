@@ -60,13 +60,20 @@ export function applyYield(state: LedgerState, { on, rival }: YieldCommand): Led
   return ok;
 }
 
-/** Each server is in one instance, so a newer meeting replaces what an older one has shown. */
-function addRival(state: LedgerState, { instance, servers }: NonNullable<YieldCommand['rival']>): void {
-  for (const server of servers) {
-    const isLicensed = state.license!.servers.some(({ key }) => key === server);
-    const isKnown = state.rivals.some((one) => one.server === server && one.instance === instance);
-    if (!isLicensed || isKnown) continue;
-    state.rivals = [...state.rivals.filter((one) => one.server !== server), { server, instance, hasRejoined: false }];
+/** Each server is in one instance, so a newer meeting replaces an older one. Seats from before may outlast it. */
+function addRival(state: LedgerState, rival: NonNullable<YieldCommand['rival']>): void {
+  const { instance } = rival;
+  for (const server of rival.servers) {
+    if (!state.license!.servers.some(({ key }) => key === server)) continue;
+    const known = state.rivals.find((one) => one.server === server);
+    const added = {
+      server,
+      instance,
+      hasRejoined: known?.instance === instance && known.hasRejoined,
+      leaseExtensionMs: Math.max(rival.leaseExtensionMs, known?.leaseExtensionMs ?? 0),
+      waitMsMin: Math.max(rival.waitMsMin, known?.waitMsMin ?? 0),
+    };
+    state.rivals = [...state.rivals.filter((one) => one !== known), added];
   }
 }
 

@@ -7,6 +7,7 @@ const features = [
   { name: 'compare', count: 1, borrow: { longestSeconds: 3_600, countMax: 1 } },
   { name: 'render', count: 10, metered: 'month' as const },
 ];
+const sameLeases = { leaseExtensionMs: 0, waitMsMin: 0 };
 const denied = { kind: 'denied', denial: { code: 'OTHER_INSTANCE', rule: { source: 'server' } } };
 
 describe('a ledger that yields to another instance', () => {
@@ -52,28 +53,45 @@ describe('a ledger that yields to another instance', () => {
     const fixture = new LedgerFixture(features);
     const [server = '', other = ''] = fixture.ledger.license()!.servers.map(({ key }) => key);
     const meet = (instance: string) =>
-      fixture.run({ kind: 'yield', on: true, rival: { instance, servers: [server, 'unlicensed'] } });
+      fixture.run({ kind: 'yield', on: true, rival: { instance, servers: [server, 'unlicensed'], ...sameLeases } });
     const act = (verb: string, by: string) =>
       fixture.run({ kind: 'act', by, verb, role: 'admin', about: '', own: { server: by, id: verb }, doneMs: 1 });
     meet('first');
     act('repair', server);
     act('rejoin', other);
-    expect(fixture.ledger.summary().rivals).toEqual([{ server, instance: 'first', hasRejoined: false }]);
+    expect(fixture.ledger.summary().rivals).toMatchObject([{ server, instance: 'first', hasRejoined: false }]);
     act('rejoin', server);
     meet('first');
     const copy = createLedger({ verifyLicense: () => {} });
     await copy.restore(fixture.ledger.snapshot());
-    expect(copy.summary().rivals).toEqual([{ server, instance: 'first', hasRejoined: true }]);
+    expect(copy.summary().rivals).toMatchObject([{ server, instance: 'first', hasRejoined: true }]);
     meet('second');
-    expect(fixture.ledger.summary().rivals).toEqual([{ server, instance: 'second', hasRejoined: false }]);
+    expect(fixture.ledger.summary().rivals).toMatchObject([{ server, instance: 'second', hasRejoined: false }]);
     fixture.run({ kind: 'recover', endsYielding: true });
     expect(fixture.ledger.summary().rivals).toEqual([]);
+  });
+
+  it("waits for its rival's seats by the longest leases that the rival has had", () => {
+    const waitsAfter = (leases: typeof sameLeases) => {
+      const fixture = new LedgerFixture([...features, { name: 'solve', count: 1, leaseSeconds: 600 }]);
+      const servers = fixture.ledger.license()!.servers.map(({ key }) => key);
+      for (const reported of [leases, sameLeases])
+        fixture.run({ kind: 'yield', on: true, rival: { instance: 'other', servers, ...reported } });
+      fixture.run({ kind: 'recover', endsYielding: true });
+      return ['compare', 'solve'].map((name) => fixture.ledger.closedForMs(name, 0));
+    };
+    const [compareMs = 0, solveMs = 0] = waitsAfter(sameLeases);
+    expect(compareMs).toBeLessThan(solveMs);
+    expect(waitsAfter({ ...sameLeases, waitMsMin: 300_000 })).toEqual([300_000, solveMs]);
+    expect(waitsAfter({ ...sameLeases, waitMsMin: 3_000_000 })).toEqual([3_000_000, 3_000_000]);
+    const [extendedMs = 0, alsoExtendedMs = 0] = waitsAfter({ ...sameLeases, leaseExtensionMs: 10_000 });
+    expect(Math.min(extendedMs - compareMs, alsoExtendedMs - solveMs)).toBeGreaterThanOrEqual(10_000);
   });
 
   it('records no rival before its ledger version, where every recovery ends the yielding', () => {
     const fixture = new LedgerFixture(features, { ledgerVersion: lastingYieldVersion - 1 });
     const servers = fixture.ledger.license()!.servers.map(({ key }) => key);
-    fixture.run({ kind: 'yield', on: true, rival: { instance: 'other', servers } });
+    fixture.run({ kind: 'yield', on: true, rival: { instance: 'other', servers, ...sameLeases } });
     expect(fixture.ledger.summary()).toMatchObject({ isYielding: true, rivals: [] });
     fixture.run({ kind: 'recover' });
     expect(fixture.ledger.summary()).toMatchObject({ isYielding: false, isOpen: false });

@@ -137,7 +137,14 @@ export const leaderCommandFields = {
    */
   yield: {
     on: boolean,
-    /** The instance that grants, and the identity keys of its servers. Recorded from ledger version 16 on. */
-    rival: optional(object({ instance: name, servers: list(name, licenseLimits.serversMax) })),
+    /** The instance that grants, and its servers, as in `RivalServer`. Recorded from ledger version 16 on. */
+    rival: optional(
+      object({
+        instance: name,
+        servers: list(name, licenseLimits.serversMax),
+        leaseExtensionMs: epoch,
+        waitMsMin: epoch,
+      }),
+    ),
   },
 };

@@ -282,4 +282,8 @@ export interface RivalServer {
   readonly instance: string;
   /** Whether it has since left that instance for this one, by `lic repair --join`. */
   readonly hasRejoined: boolean;
+  /** The largest lease extension that its instance has reported. */
+  readonly leaseExtensionMs: number;
+  /** The longest hold of its instance, if its licenses had other leases than this ledger's. Otherwise 0. */
+  readonly waitMsMin: number;
 }

@@ -8,5 +8,7 @@ export function streamRivals(stream: FieldStream, rivals: readonly RivalServer[]
     server: stream.text(rivals[at]?.server ?? ''),
     instance: stream.text(rivals[at]?.instance ?? ''),
     hasRejoined: flag(stream, rivals[at]?.hasRejoined ?? false),
+    leaseExtensionMs: stream.uint(rivals[at]?.leaseExtensionMs ?? 0),
+    waitMsMin: stream.uint(rivals[at]?.waitMsMin ?? 0),
   }));
 }

@@ -14,19 +14,27 @@ export function beginWait(state: LedgerState, waitMsMin = 0): void {
 
 /**
  * The wait that would begin now. Each name waits for the longest hold of the pools that could serve it, and at least
- * for what is left of a running wait, which may stem from a license with longer leases.
+ * for what is left of a running wait, which may stem from a license with longer leases. The seats of an instance that
+ * the ledger yields to are held by that instance's leases.
  */
 export function waitFromNow(state: LedgerState, waitMsMin = 0): OpeningWait {
-  const { openingWait: running, leases } = state;
+  const { openingWait: running, leases, rivals } = state;
+  const rivalsMs = Math.max(0, ...rivals.map((rival) => rival.waitMsMin));
+  const extensionMs = Math.max(0, ...rivals.map((rival) => rival.leaseExtensionMs - state.leaseExtensionMs));
+  const moreMs = Math.ceil(extensionMs * (1 + (state.settings?.drift ?? 0)));
   const leftMsOf = (name: string): number => (running === undefined ? 0 : waitMsOf(running, name) - running.waitedMs);
-  const longestMs = Math.max(leases.longestHoldMs, running === undefined ? 0 : running.longestMs - running.waitedMs);
+  const longestMs = Math.max(
+    leases.longestHoldMs + moreMs,
+    rivalsMs,
+    running === undefined ? 0 : running.longestMs - running.waitedMs,
+  );
   const shorterMs = new Map<string, number>();
   for (const name of [...state.features.keys()].sort()) {
     const { sources } = state.features.get(name)!;
     // A name that the license has dropped counts as one that is added later.
     if (sources.length === 0) continue;
     const holdMs = sources.reduce((most, { pool }) => Math.max(most, pool.holdMs), 0) + leases.extraHoldMs;
-    const waitMs = Math.max(holdMs, leftMsOf(name), waitMsMin);
+    const waitMs = Math.max(holdMs + moreMs, rivalsMs, leftMsOf(name), waitMsMin);
     if (waitMs < longestMs) shorterMs.set(name, waitMs);
   }
   return { longestMs, shorterMs, waitedMs: 0 };

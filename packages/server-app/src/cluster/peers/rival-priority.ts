@@ -28,6 +28,8 @@ export const prioritySchema = z.object({
   cutFrom: z.array(z.int()).optional(),
   /** If it yields: the longest time for which a feature stays closed once its rival is gone, ms. */
   quietMs: z.int().min(0).optional(),
+  /** How long its clients may hold seats. See `offeredLeases`. */
+  leases: z.object({ hash: z.string(), longestHoldMs: z.int().min(0), extensionMs: z.int().min(0) }).optional(),
   /** It is about to lose its quorum, or may be, so no server may join it. See `Departures`. */
   isDissolving: z.boolean().optional(),
 });

@@ -8,6 +8,7 @@ import type { RecordExchange, RivalHandler } from '../peers/rival-exchange.ts';
 import { type Offer, offerSchema, prevails, type RivalPriority } from '../peers/rival-priority.ts';
 import type { ServerContext } from '../replica/context.ts';
 import { joinedMembers } from './instance-members.ts';
+import { offeredLeases } from './offered-leases.ts';
 import type { RivalWatch } from './rival-watch.ts';
 import { ServiceAge } from './service-age.ts';
 
@@ -175,6 +176,7 @@ export class RivalMeetings implements RivalHandler {
       ledgerVersion: ledger.summary().ledgerVersion,
       cutFrom: ranksOf(peers.peers().filter((peer) => isNetworkFailure(peers.failureOf(peer)?.reason))),
       ...(watch.isYielding && { quietMs: Math.ceil(ledger.longestHoldMs()) }),
+      leases: offeredLeases(ledger),
       ...(!keepsQuorum && { isDissolving: true }),
     };
   }

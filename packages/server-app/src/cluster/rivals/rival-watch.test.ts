@@ -70,7 +70,7 @@ describe('an instance that has lost a meeting', () => {
     const { watch, pass, meet, grants, notices } = await setUp();
     void watch.lead();
     await meet('lost');
-    expect(notices()).toEqual([expect.stringMatching(/served by cedar.*denies new checkouts.*--other-gone/)]);
+    expect(notices()).toEqual([expect.stringMatching(/served by cedar.*denies new checkouts/)]);
     await pass(100 * holdMs);
     watch.stop();
     void watch.lead();
@@ -98,9 +98,10 @@ describe('an instance that has lost a meeting', () => {
   });
 
   it('says during a held upgrade that a rejoin does not suffice', async () => {
-    const { watch, meet, notices } = await setUp({ ledgerVersion: lastingYieldVersion - 1 });
+    const { watch, meet, pass, notices } = await setUp({ ledgerVersion: lastingYieldVersion - 1 });
     void watch.lead();
     await meet('lost');
+    await pass(goneMs);
     expect(notices()).toEqual([expect.stringContaining('Until the upgrade is finalized')]);
   });
 });

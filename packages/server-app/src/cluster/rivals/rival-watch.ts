@@ -3,6 +3,8 @@ import { errorCode, type PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { Offer, RivalPriority } from '../peers/rival-priority.ts';
 import type { MemberContext } from '../replica/context.ts';
+import type { Unstamped } from '../replica/propose.ts';
+import { rivalLeases } from './offered-leases.ts';
 
 export interface RivalWatchParts
   extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'ledger' | 'roster' | 'propose' | 'self'> {
@@ -173,6 +175,8 @@ export class RivalWatch {
     const recorded = rivals.map(({ server }) => roster.nameOf(server)).sort();
     const where = recorded.length === 0 ? '' : ` on ${recorded.join(' and ')}`;
     const cause = names === '' ? `Another instance was granting seats under this license${where}.` : served;
+    // The advice has the steps while the rival is there, and the confirmation would be refused.
+    if (this.#isRecent(this.#grantingMs)) return `${cause} ${yieldingText}`;
     const held = ledgerVersion < lastingYieldVersion ? ` ${heldUpgradeText}` : '';
     return `${cause} ${yieldingText} ${confirmationText}${held}`;
   }
@@ -211,18 +215,27 @@ export class RivalWatch {
     }
   }
 
-  /** The instance that this one has lost to, and those of its servers that the log does not name yet. */
-  #unrecordedRival({ peer, theirs, isLost }: Meeting): { instance: string; servers: PeerId[] } | undefined {
+  /** The instance that this one has lost to, and those of its servers that the log does not describe yet. */
+  #unrecordedRival({ peer, theirs, isLost }: Meeting): Extract<Unstamped, { kind: 'yield' }>['rival'] {
     const { ledger, roster, peers, self } = this.#parts;
     const { rivals, ledgerVersion } = ledger.summary();
     if (!this.isYielding || !isLost || theirs.isYielding || ledgerVersion < lastingYieldVersion) return undefined;
     const { instance, members = [] } = theirs;
+    const leases = rivalLeases(ledger, theirs);
+    const isRecorded = (id: PeerId): boolean =>
+      rivals.some(
+        (one) =>
+          one.server === id &&
+          one.instance === instance &&
+          one.waitMsMin >= leases.waitMsMin &&
+          one.leaseExtensionMs >= leases.leaseExtensionMs,
+      );
     // An old instance still counts the servers that have left it as members.
     const servers = roster.servers
       .filter(({ id, rank }) => id === peer || (members.includes(rank) && id !== self && !peers.isUp(id)))
       .map(({ id }) => id)
-      .filter((id) => !rivals.some((one) => one.server === id && one.instance === instance));
-    return servers.length === 0 ? undefined : { instance, servers };
+      .filter((id) => !isRecorded(id));
+    return servers.length === 0 ? undefined : { instance, servers, ...leases };
   }
 
   async #record({ peer, theirs }: Meeting): Promise<void> {

@@ -11,7 +11,6 @@ import type { ServerHost } from '../../options/server-host.ts';
 import type { Recovery, TermHooks } from '../../sessions/leadership-term.ts';
 import type { SessionHooks } from '../../sessions/session-hooks.ts';
 import type { SigningSchedule } from '../../usage/usage-signer.ts';
-import type { LostEntriesCheck, LostEntriesCheckParts } from '../log-backend/lost-entries-check.ts';
 
 type Tasks = readonly { start?(): void; stop(): void }[];
 
@@ -37,8 +36,6 @@ export interface Behaviour extends Pick<ServerContext, 'limitKeyOf' | 'adminHook
 
   /** Says whether a shared log has lost entries. Default: an operator says so, by `lic recover`. */
   readonly recovery?: Recovery;
-  /** Creates the check that asks the peers whether a shared log has lost entries. */
-  createLossCheck?(parts: LostEntriesCheckParts): LostEntriesCheck;
   /** Follows the ledger, for counts that are kept outside of it. */
   readonly counter?: ServerHost['counter'];
   /** Called when a command was applied, or the server's state has changed. */

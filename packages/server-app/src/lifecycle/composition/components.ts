@@ -30,7 +30,7 @@ import type { LogFilesWatch } from '../../observe/watchers/log-files-watch.ts';
 import type { Readiness } from '../../observe/watchers/readiness.ts';
 import type { RefusedLeapRecorder } from '../../observe/watchers/refused-leap-recorder.ts';
 import type { RelayWatch } from '../../observe/watchers/relay-watch.ts';
-import type { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
+import type { ShownReceipts } from '../../observe/watchers/shown-receipts.ts';
 import type { SlowestDisk } from '../../observe/watchers/slowest-disk.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ActiveClock } from '../../sessions/holds/active-clock.ts';
@@ -39,6 +39,7 @@ import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import type { UsageSigner } from '../../usage/usage-signer.ts';
 import type { LogBackend } from '../log-backend/log-backend.ts';
+import type { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
 import type { ClientRouter } from '../routing/client-router.ts';
 import type { Behaviour } from './behaviour.ts';
 
@@ -83,7 +84,7 @@ export interface ObserveComponents {
   readonly alerts: AlertService;
   readonly demand: DemandWatch;
   readonly relayWatch: RelayWatch;
-  readonly rollbacks: RollbackDetector;
+  readonly receipts: ShownReceipts;
 }
 
 export interface AdminComponents {
@@ -115,6 +116,7 @@ export interface MemberClusterComponents {
 /** The components of a server that has joined its triad. */
 export interface Member extends MemberContext, MemberClusterComponents {
   readonly term: LeadershipTerm;
+  readonly losses: LostEntriesCheck;
   readonly admin: AdminService;
   readonly signer: UsageSigner;
   readonly directory: DirectorySync;

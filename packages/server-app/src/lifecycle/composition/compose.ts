@@ -19,6 +19,7 @@ import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
+import { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
 import { composeAdmin, composeMemberAdmin } from './admin-components.ts';
 import { composeCluster, composeMemberCluster } from './cluster-components.ts';
 import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
@@ -62,11 +63,11 @@ export function composeServer(parts: ServerParts): ComposedServer {
 
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
-  const { behaviour, activeClock, endingAges, localActions, rollbacks, usage, reports, demand } = server;
+  const { behaviour, activeClock, endingAges, localActions, receipts, usage, reports, demand } = server;
   const { consensus, commits, gate, timeKeeper, propose } = composeConsensus(server, joined);
   const isHalted = (): boolean => states.isHalted || rivals.isHalted;
   const context: MemberContext = { consensus, propose, timeKeeper, isHalted, ...server.context };
-  const { options, logRules, self, clock } = context;
+  const { options, self, clock } = context;
   const isAwaitingHolders = (): boolean => term.sessions?.returnEstimate.isAwaitingHolders === true;
   const cluster = composeMemberCluster(context, parts, isAwaitingHolders);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
@@ -76,10 +77,14 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const signing = behaviour.signing(clock);
   const signer = new UsageSigner({ gate, signing, ...context });
   const hooks = behaviour.termHooks({ signer, usage, administer: (request) => admin.run(request, self), ...context });
-  const recover = (): Promise<void> => term.recover();
-  const losses = logRules.canLoseEntriesUnnoticed
-    ? behaviour.createLossCheck?.({ usage, recover, suspensions: cluster.suspensions, ...context })
-    : undefined;
+  const losses = new LostEntriesCheck({
+    usage,
+    lastOwnRecord: async () => (joined.isContinued ? usage?.lastBeforeRun() : undefined),
+    recover: () => term.recover('rollback'),
+    suspensions: cluster.suspensions,
+    ...context,
+  });
+  receipts.onProof = (mark) => losses.shown(mark);
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
     endingAges,
@@ -103,7 +108,6 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     directory,
     yieldEnding,
   });
-  if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
   const noticeLog = new LicenseNoticeLog(context);
@@ -123,7 +127,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       signer,
       localActions,
       sweeper,
-      rollbacks,
+      losses,
       ...(awaitsUpgrade ? [versions] : []),
     ],
     all: () => [
@@ -146,16 +150,16 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       new IncidentRecorder(context),
       refusedLeaps,
       new EndingAgeExchange({ endingAges, onOlder: (grant) => term.sessions?.endingAged(grant), ...context }),
-      rollbacks,
+      losses,
       yieldEnding,
       ...detectors,
-      ...(losses ? [losses] : []),
     ],
   });
   const member = {
     ...context,
     ...cluster,
     term,
+    losses,
     admin,
     signer,
     directory,

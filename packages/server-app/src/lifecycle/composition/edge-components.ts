@@ -17,7 +17,7 @@ export function composeEdge(
   observe: ObserveComponents,
   admin: AdminComponents,
 ): EdgeComponents {
-  const { reports, relayWatch, rollbacks } = observe;
+  const { reports, relayWatch, receipts } = observe;
   const { localActions, queries, signIns, administrators, recoveries } = admin;
   const { timing, ledger, signerGuard, roster, peers, serverAddresses } = context;
   const sessions = () => server().member?.term.sessions;
@@ -59,7 +59,7 @@ export function composeEdge(
     acceptPeer: (connection, firstFrame) => peers.accept(connection, firstFrame),
     handlers: {
       welcome: (hello, connection) => {
-        if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
+        if (hello.receipt !== undefined) receipts.shown(hello.receipt);
         const returnTimes = sessions()?.returnEstimate.times;
         const slowestWriteMs = server().member?.slowestDisk.writeMs ?? 0;
         const repeatAfterMsMin = behaviour.repeatAfterMsMin(timing);

@@ -8,19 +8,12 @@ import { repeatedPauses } from '../../observe/status/repeated-pauses.ts';
 import { StatusService } from '../../observe/status/status-service.ts';
 import { AddressCheck } from '../../observe/watchers/address-check.ts';
 import { choosesServer, RelayWatch } from '../../observe/watchers/relay-watch.ts';
-import { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
+import { ShownReceipts } from '../../observe/watchers/shown-receipts.ts';
 import type { ComposedServer, LayerParts, ObserveComponents } from './components.ts';
 
 /** Creates status reports, alerts, and the watchers whose notices they carry. */
-export function composeObserve({
-  options,
-  behaviour,
-  transports,
-  context,
-  usage,
-  server,
-}: LayerParts): ObserveComponents {
-  const rollbacks = new RollbackDetector({ usage, ...context });
+export function composeObserve({ options, behaviour, transports, context, server }: LayerParts): ObserveComponents {
+  const receipts = new ShownReceipts(context);
   const demand = new DemandWatch(context);
   const relayWatch = new RelayWatch(context);
   const addressCheck = new AddressCheck({ transports, ...context });
@@ -45,12 +38,12 @@ export function composeObserve({
     ...context,
   });
   const alerts = new AlertService({ demand, report: () => reports.brief(), ...context });
-  return { reports, addressCheck, alerts, demand, relayWatch, rollbacks };
+  return { reports, addressCheck, alerts, demand, relayWatch, receipts };
 }
 
 /** The facts that this server reports to its peers. A component with notices about this server is listed here. */
 export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): Promise<ServerFacts> {
-  const { member, usage, administrators, alerts, rollbacks, peers, serverAddresses, counts } = server;
+  const { member, usage, administrators, alerts, peers, serverAddresses, counts } = server;
   const sources = [
     member?.duplicates,
     member?.rivals,
@@ -65,7 +58,7 @@ export function factsOf(server: ComposedServer, supervisor: SupervisorHandle): P
     administrators,
     alerts,
     supervisor,
-    rollbacks,
+    member?.losses,
   ];
   const notices = sources.flatMap((source) => source?.notices() ?? []);
   const plainPeers = peers.peers().filter((peer) => serverAddresses.isPlain(peers.remoteOf(peer) ?? ''));

@@ -1,7 +1,6 @@
 import { errorMessage, LicError } from '@lic/interfaces';
 import { refusedUserVerbs } from '../../admin/verbs/refused-user-verbs.ts';
 import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
-import { LostEntriesCheck } from '../log-backend/lost-entries-check.ts';
 import type { Behaviour } from './behaviour.ts';
 
 /** Clients repeat a request through another server after so many peer rounds (`lan`: 250 ms, `wan`: 1 s). */
@@ -41,7 +40,6 @@ export const ownBehaviour = {
   signing: () => ({ waitMs: (longestMs) => longestMs }),
   chooseTasks: (tasks) => tasks.all(),
 
-  createLossCheck: (parts) => new LostEntriesCheck(parts),
   onChange: () => {},
 
   adminHooks: {

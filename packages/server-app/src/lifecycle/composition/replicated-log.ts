@@ -31,7 +31,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
   };
   return createLedgerStateMachine(ledger, logger, {
     onApplied: (result, index, command) => {
-      const { demand, rollbacks, queries, endingAges, member } = server();
+      const { demand, queries, endingAges, member } = server();
       member?.timeKeeper.applied();
       const { events, lines } = result;
       usage?.add(lines);
@@ -42,7 +42,6 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         if (kind === 'licenseInstalled') followLicense();
         if (kind === 'incident') member?.refusedLeaps.recorded(event);
         if (kind === 'drainChanged' || kind === 'yieldChanged' || kind === 'recovered') status.changed();
-        if (kind === 'recovered') rollbacks.recovered();
       }
       signerGuard.undecided.applied(result, command, signerGuard);
       member?.term.sessions?.applied(events);

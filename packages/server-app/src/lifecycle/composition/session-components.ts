@@ -24,7 +24,6 @@ export function composeTerm(
 ): LeadershipTerm {
   const propose: Propose = (command) =>
     losses?.beforeProposing()?.then(() => context.propose(command)) ?? context.propose(command);
-  const sessionContext = losses === undefined ? context : { ...context, propose };
   const createSessions = (): SessionService =>
     new SessionService({
       activeClock,
@@ -32,7 +31,8 @@ export function composeTerm(
       borrows,
       hooks: sessionHooks,
       withOpeningTime: (denial) => term.withOpeningTime(denial),
-      ...sessionContext,
+      ...context,
+      propose,
     });
   const term = new LeadershipTerm({
     createSessions,

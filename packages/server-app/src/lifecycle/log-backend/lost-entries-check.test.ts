@@ -16,7 +16,10 @@ function partsIn(state: ConsensusState, runtime: Runtime): Omit<LostEntriesCheck
     runtime,
     logger: silentLogger,
     timing: { ...timingProfiles.lan, roundMs: 100 },
-    peers: { peers: () => ['peer'], isUp: () => true },
+    options: {},
+    logRules: { isLogShared: true, canLoseEntriesUnnoticed: true },
+    lastOwnRecord: async () => undefined,
+    peers: { instance: 'triad', onChange() {}, peers: () => ['peer'], isUp: () => true },
     ledger: { ...ledger, usage: () => ({ ...ledger.usage(), records: 3, hash: 'third' }) },
     status: { onChange() {}, view: () => viewIn(state), consensus, isServing: false },
     suspensions: { isSuspended: false },
@@ -46,7 +49,7 @@ async function announcements(
   };
   new LostEntriesCheck({
     ...partsIn(state, world.runtime('fenced')),
-    peers: { peers: () => ['peer'], isUp: () => isUp },
+    peers: { instance: 'triad', onChange() {}, peers: () => ['peer'], isUp: () => isUp },
     calls: { call, handle() {} },
     suspensions: { isSuspended },
   }).start();

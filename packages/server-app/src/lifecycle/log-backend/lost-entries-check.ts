@@ -1,86 +1,114 @@
-import { errorCode, isLicError, type PeerId } from '@lic/interfaces';
-import { PeriodicTask, sleep } from '@lic/runtime/internal/async';
-import * as z from 'zod';
-import type { Suspensions } from '../../cluster/leadership/suspensions.ts';
+import { errorCode, type Timer } from '@lic/interfaces';
+import type { Notice } from '@lic/protocol';
+import { sleep } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { quietRounds } from '../../cluster/replica/quiet-rounds.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
-import type { LossCheck } from '../../sessions/leadership-term.ts';
+import type { LossCheck, RecoveryCause } from '../../sessions/leadership-term.ts';
 import { lacksRecord, type RecordWitnesses } from '../../usage/lacks-record.ts';
+import type { UsageMark } from '../../usage/usage-mark.ts';
+import { type Position, witnessedPosition } from './position.ts';
+import { PositionExchange, type PositionExchangeParts } from './position-exchange.ts';
+import { RecoveryCover, type RecoveryCoverParts } from './recovery-cover.ts';
+import { RollbackNotice, type RollbackNoticeParts } from './rollback-notice.ts';
 
-/** How long after its start a server waits for its peers' answers before it may grant, ms. A checkout waits for 10 s. */
-const startWaitMsMax = 4_000;
-
-/** How far a server has applied the log: its newest usage record, and the last recovery before that, or 0. */
-const positionSchema = z.object({ records: z.int(), hash: z.string(), recoveredAtMs: z.number() });
-type Position = z.infer<typeof positionSchema>;
-
-/** How long grants wait for the usage files, to compare an announced position with them, ms. A disk may hang. */
-const diskWaitMsMax = 4_000;
-
+/** How long grants wait for peers' answers, or for a disk that may hang, ms. A checkout waits for 10 s. */
+const waitMsMax = 4_000;
+/** How often a leader whose grants wait looks whether they still must, ms. */
+const pollMs = 20;
 /** The most positions that a server remembers. Each peer adds one in each term of this server. */
 const positionsMax = 256;
 
-/** A position that a peer has reported. It is `settled` if the log has it, or if a recovery covers its loss. */
+/** A position that this server has learned of. It is `settled` if the log has it, or if a recovery has followed. */
 interface Report {
   readonly position: Position;
   verdict: 'unchecked' | 'lost' | 'settled';
-  /** When a fenced server announced the position, monotonic ms. Undefined if it was only an answer to a question. */
-  announcedMs?: number;
+  /** Until when grants wait for its comparison with the usage files, monotonic ms. Undefined if they never wait for it. */
+  urgentUntilMs?: number;
 }
 
-export interface LostEntriesCheckParts
-  extends Pick<RecordWitnesses, 'usage'>,
-    Pick<ServerContext, 'runtime' | 'logger' | 'timing' | 'calls'> {
-  readonly peers: Pick<ServerContext['peers'], 'peers' | 'isUp'>;
-  readonly ledger: Pick<ServerContext['ledger'], 'usage' | 'summary'>;
-  readonly status: Pick<ServerContext['status'], 'view' | 'consensus' | 'onChange' | 'isServing'>;
-  /** Commits a recovery while this server serves sessions. */
-  readonly recover: () => Promise<void>;
-  readonly suspensions: Pick<Suspensions, 'isSuspended'>;
-}
+export type LostEntriesCheckParts = PositionExchangeParts &
+  RecoveryCoverParts &
+  RollbackNoticeParts &
+  Pick<RecordWitnesses, 'usage'> &
+  Pick<ServerContext, 'timing'> & {
+    readonly status: Pick<ServerContext['status'], 'onChange' | 'isServing'>;
+    /** The last record that the usage files had before this run, if the log continues them. Never rejects. */
+    readonly lastOwnRecord: () => Promise<UsageMark | undefined>;
+    /** Commits a recovery while this server serves sessions. */
+    readonly recover: () => Promise<void>;
+  };
 
 /**
- * Finds out that a shared log has lost entries (guarantee M5 Recovery). A restarted server remembers nothing, so it
- * asks its peers how far they have applied the log. Servers apply only committed entries, so a position that the log
- * lacks is proof. A server that its engine has fenced announces its position, since a failover waits for no answers.
+ * Finds out that the log is an older copy, and commits a recovery (guarantee M5 Recovery). Only committed records are
+ * applied, written to the usage files, or signed in receipts. So a record from any of these that the log lacks is proof.
  */
-export class LostEntriesCheck extends PeriodicTask implements LossCheck {
+export class LostEntriesCheck implements LossCheck {
   readonly #parts: LostEntriesCheckParts;
+  readonly #exchange: PositionExchange;
+  readonly #cover: RecoveryCover;
+  readonly #notice: RollbackNotice;
+  readonly #gate: ProposalGate;
   /** The reports by their hash, oldest first. */
   readonly #reports = new Map<string, Report>();
-  /** The state of the question to each peer, since this server's start or the beginning of its term. */
-  #questions = new Map<PeerId, 'pending' | 'answered'>();
-  /** Until when a grant waits for the peers' first answers and for their comparison with the log, monotonic ms. */
-  #waitUntilMs: number;
+  readonly #startedMs: number;
+  /** When this server first knew of a leader, monotonic ms. Its later terms are failovers, which wait for nothing. */
+  #firstLeaderMs: number | undefined;
+  /** Settles when this server's own files have been read. Undefined afterwards. */
+  #reading: Promise<void> | undefined;
+  #timer: Timer | undefined;
   #isChecking = false;
-  /** The hash of the position that each peer has been told, or is being told. */
-  readonly #announced = new Map<PeerId, string>();
-  readonly #gate: ProposalGate;
   #isGateClosed = false;
+  #isStopped = false;
 
   constructor(parts: LostEntriesCheckParts) {
-    super(parts.runtime);
     this.#parts = parts;
-    this.#waitUntilMs = parts.runtime.monotonic() + startWaitMsMax;
-    // Other servers' positions are passed on, since those servers may have restarted by now.
-    parts.calls.handle('log.positions', () => [this.#ownPosition(), ...this.#open().map(({ position }) => position)]);
-    parts.calls.handle('log.fenced', (params) => {
-      const report = this.#add(positionSchema.parse(params));
-      if (report !== undefined) report.announcedMs ??= parts.runtime.monotonic();
-      this.#guardGrants();
-      return null;
-    });
+    this.#startedMs = parts.runtime.monotonic();
+    this.#cover = new RecoveryCover(parts);
+    this.#notice = new RollbackNotice(parts);
     this.#gate = new ProposalGate(() => parts.status.view().term);
-    parts.status.onChange(() => this.#announceIfFenced());
+    this.#exchange = new PositionExchange(parts, {
+      all: async () => {
+        await this.#reading;
+        return this.#open().map(({ position }) => position);
+      },
+      onAnswered: (position) => void this.#add(position),
+      // A standby may only be behind, but a fenced server has a reason.
+      onAnnounced: (position) => this.#expect(position, position.witness === undefined ? waitMsMax : 0),
+    });
+    parts.status.onChange(() => {
+      if (parts.status.view().leader !== null) this.#firstLeaderMs ??= parts.runtime.monotonic();
+      if (this.#exchange.isFenced) this.#run();
+    });
+  }
+
+  start(): void {
+    this.#reading = this.#readOwnFiles().then(() => {
+      this.#reading = undefined;
+    });
+    this.#run();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  /** A client has shown an authentic receipt for this record. */
+  shown(mark: UsageMark): void {
+    this.#expect(witnessedPosition('client', mark), waitMsMax);
   }
 
   async beforeServing(): Promise<boolean> {
-    const { runtime, timing, ledger } = this.#parts;
-    while (this.#isWaiting && !this.isStopped) await sleep(runtime, timing.roundMs);
-    this.#waitUntilMs = -Infinity;
+    const { runtime, ledger, logRules } = this.#parts;
+    const untilMs = (this.#firstLeaderMs ?? runtime.monotonic()) + waitMsMax;
+    while (this.#isAwaitingEvidence() && runtime.monotonic() < untilMs && !this.#isStopped) {
+      this.#run();
+      await sleep(runtime, pollMs);
+    }
     // This server may have been cut off during a restore. It asks again, but a failover does not wait for that.
-    this.#questions = new Map();
+    if (logRules.canLoseEntriesUnnoticed) this.#exchange.forgetAnswers();
+    this.#runLater();
     // An older position is compared in the background, because that needs the disk.
     const { records } = ledger.usage();
     const isLost = await this.#findLoss(this.#open().filter(({ position }) => position.records >= records));
@@ -92,45 +120,98 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     return this.#gate.wait();
   }
 
-  recovered(): void {
-    for (const report of this.#open()) if (report.verdict === 'lost') report.verdict = 'settled';
+  recovered(cause: RecoveryCause): void {
+    const lost = [...this.#reports.values()].filter(({ verdict }) => verdict === 'lost');
+    for (const report of lost) report.verdict = 'settled';
+    const positions = lost.map(({ position }) => position);
+    this.#cover.recovered(positions);
+    const proof = positions.findLast(({ witness }) => witness !== undefined);
+    if (cause === 'rollback' && proof !== undefined)
+      this.#notice.keep(proof, this.#parts.ledger.summary().recoveredAtMs ?? 0);
   }
 
-  protected run(): number {
-    const { peers, timing } = this.#parts;
-    for (const peer of peers.peers()) if (!this.#questions.has(peer) && peers.isUp(peer)) void this.#ask(peer);
-    this.#announceIfFenced();
+  notices(): readonly Notice[] {
+    return this.#notice.notices();
+  }
+
+  async #readOwnFiles(): Promise<void> {
+    const [mark, kept] = await Promise.all([this.#parts.lastOwnRecord(), this.#notice.read(), this.#cover.read()]);
+    if (mark !== undefined) this.#expect(witnessedPosition('usage', mark), 0);
+    if (kept !== undefined) this.#expect(kept, 0);
+  }
+
+  #isAwaitingEvidence(): boolean {
+    const { runtime, peers, logRules } = this.#parts;
+    // One server is enough for a shared log, so those that remember more may not be linked yet.
+    const awaitsAll = logRules.canLoseEntriesUnnoticed && runtime.monotonic() < this.#startedMs + waitMsMax;
+    const isAnswerMissing = this.#exchange.unanswered.some((peer) => awaitsAll || peers.isUp(peer));
+    const isUnchecked = this.#open().some(({ verdict }) => verdict === 'unchecked');
+    return this.#reading !== undefined || isAnswerMissing || isUnchecked;
+  }
+
+  #run(): void {
+    if (this.#isStopped) return;
+    this.#exchange.ask();
+    const { records } = this.#parts.ledger.usage();
+    // Only the leader can tell a loss from a standby's lag.
+    const doubtful = this.#open().filter(({ position, verdict }) => verdict === 'lost' || position.records > records);
+    this.#exchange.announce(doubtful.map(({ position }) => position));
     void this.#check();
-    return (this.#isWaiting ? 1 : quietRounds) * timing.roundMs;
+    this.#runLater();
   }
 
-  get #isWaiting(): boolean {
-    const { runtime, peers } = this.#parts;
-    if (runtime.monotonic() >= this.#waitUntilMs) return false;
-    const isAnswerMissing = peers.peers().some((peer) => this.#questions.get(peer) !== 'answered');
-    return isAnswerMissing || this.#open().some(({ verdict }) => verdict === 'unchecked');
+  /** No timer runs while there is nothing to do: a hosting process has thousands of servers. */
+  #runLater(): void {
+    const { runtime, timing } = this.#parts;
+    const exchange = this.#exchange;
+    if (this.#isStopped || (this.#open().length === 0 && exchange.unanswered.length === 0 && !exchange.isFenced))
+      return;
+    const run = (): void => {
+      this.#timer = undefined;
+      this.#run();
+    };
+    const rounds = runtime.monotonic() < this.#startedMs + waitMsMax ? 1 : quietRounds;
+    this.#timer ??= runtime.setTimer(rounds * timing.roundMs, run, { keepAlive: false });
   }
 
-  /** Whether a loss is proved, or a fenced server's position has not been compared with the log yet. */
+  /** Grants wait until the position is compared with the log. If that needs the disk, they wait for `diskMsMax`. */
+  #expect(position: Position, diskMsMax: number): void {
+    const report = this.#add(position);
+    if (report !== undefined) report.urgentUntilMs ??= this.#parts.runtime.monotonic() + diskMsMax;
+    this.#guardGrants();
+  }
+
+  /** Returns the position's report, which may be known already. The log's own end needs none. */
+  #add(position: Position): Report | undefined {
+    if (position.records === 0 || position.hash === this.#parts.ledger.usage().hash) return undefined;
+    const report = this.#reports.get(position.hash) ?? { position, verdict: 'unchecked' };
+    this.#reports.set(position.hash, report);
+    const [oldest = position.hash] = this.#reports.keys();
+    if (this.#reports.size > positionsMax) this.#reports.delete(oldest);
+    this.#runLater();
+    return report;
+  }
+
+  /** Whether a loss is proved, or an urgent position has not been compared with the log yet. */
   get #isInDoubt(): boolean {
     const { runtime, ledger } = this.#parts;
-    return this.#open().some(({ position, verdict, announcedMs }) => {
+    return this.#open().some(({ position, verdict, urgentUntilMs }) => {
       if (verdict === 'lost') return true;
-      if (announcedMs === undefined) return false;
-      return position.records >= ledger.usage().records || runtime.monotonic() < announcedMs + diskWaitMsMax;
+      if (urgentUntilMs === undefined) return false;
+      return position.records >= ledger.usage().records || runtime.monotonic() < urgentUntilMs;
     });
   }
 
   /** Delays the sessions' proposals while this server leads and its log is in doubt. */
   #guardGrants(): void {
-    const { runtime, timing, status } = this.#parts;
-    const mustWait = (): boolean => !this.isStopped && this.#isInDoubt && status.view().state === 'in-control';
+    const { runtime, status } = this.#parts;
+    const mustWait = (): boolean => !this.#isStopped && this.#isInDoubt && status.view().state === 'in-control';
     if (this.#isGateClosed || !mustWait()) return;
     this.#isGateClosed = true;
     const untilSettled = async (): Promise<void> => {
       while (mustWait()) {
         void this.#check();
-        await sleep(runtime, timing.roundMs);
+        await sleep(runtime, pollMs);
       }
     };
     void this.#gate.closedDuring(untilSettled).then(() => {
@@ -138,47 +219,6 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
       // Another position may have arrived while the gate opened.
       this.#guardGrants();
     });
-  }
-
-  #announceIfFenced(): void {
-    const { status, suspensions, peers, calls } = this.#parts;
-    // A server that has suspended itself may have a wrong state, which proves nothing about the log.
-    if (suspensions.isSuspended || status.consensus?.status().state !== 'fenced') return;
-    const position = this.#ownPosition();
-    for (const peer of peers.peers()) {
-      if (this.#announced.get(peer) === position.hash || !peers.isUp(peer)) continue;
-      this.#announced.set(peer, position.hash);
-      calls.call(peer, 'log.fenced', position, startWaitMsMax).catch((error: unknown) => {
-        // A server that lacks the method is starting, and will ask.
-        if (!isLicError(error, 'METHOD_UNKNOWN')) this.#announced.delete(peer);
-      });
-    }
-  }
-
-  async #ask(peer: PeerId): Promise<void> {
-    const questions = this.#questions;
-    questions.set(peer, 'pending');
-    try {
-      const answer = await this.#parts.calls.call(peer, 'log.positions', null, startWaitMsMax);
-      for (const position of z.array(positionSchema).parse(answer)) this.#add(position);
-    } catch (error) {
-      // A server that lacks the method has not read the log yet.
-      if (!isLicError(error, 'METHOD_UNKNOWN')) {
-        questions.delete(peer);
-        return;
-      }
-    }
-    questions.set(peer, 'answered');
-  }
-
-  /** Returns the position's report, which may be known already. An empty log needs none. */
-  #add(position: Position): Report | undefined {
-    if (position.records === 0) return undefined;
-    const report = this.#reports.get(position.hash) ?? { position, verdict: 'unchecked' };
-    this.#reports.set(position.hash, report);
-    const [oldest = position.hash] = this.#reports.keys();
-    if (this.#reports.size > positionsMax) this.#reports.delete(oldest);
-    return report;
   }
 
   /** Checks the reports in the background. A leader also recovers on proof that comes after its first grant. */
@@ -189,7 +229,7 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
     try {
       if ((await this.#findLoss(this.#open())) && status.isServing) await recover();
     } catch (error) {
-      logger.debug('the shared log could not be checked for lost entries', { code: errorCode(error) });
+      logger.debug('the log could not be checked for lost entries', { code: errorCode(error) });
     }
     this.#isChecking = false;
   }
@@ -197,27 +237,23 @@ export class LostEntriesCheck extends PeriodicTask implements LossCheck {
   /** Compares these reports with the log, and returns whether any loss is proved that no recovery covers. */
   async #findLoss(reports: readonly Report[]): Promise<boolean> {
     for (const report of reports.filter(({ verdict }) => verdict === 'unchecked')) {
-      const isLost = await lacksRecord(report.position, this.#parts);
-      if (isLost === undefined || report.verdict !== 'unchecked') continue;
+      const { position } = report;
+      const isLost = await lacksRecord(position, this.#parts);
+      // The ledger may have applied a recovery meanwhile.
+      if (isLost === undefined || report.verdict !== 'unchecked' || this.#cover.covers(position)) continue;
       report.verdict = isLost ? 'lost' : 'settled';
       if (!isLost) continue;
-      this.#parts.logger.error('the shared log lacks a record that a server has applied', report.position);
+      this.#parts.logger.error('the log is an older copy: it lacks a record that was committed', position);
+      this.#notice.keep(position);
       this.#guardGrants();
     }
     return this.#open().some(({ verdict }) => verdict === 'lost');
   }
 
-  /** The reports that still matter. A recovery that the reporting server has not applied came after its position. */
+  /** The reports that still matter. */
   #open(): Report[] {
-    const { recoveredAtMs } = this.#ownPosition();
     return [...this.#reports.values()].filter(
-      ({ position, verdict }) => verdict !== 'settled' && position.recoveredAtMs >= recoveredAtMs,
+      ({ position, verdict }) => verdict !== 'settled' && !this.#cover.covers(position),
     );
-  }
-
-  #ownPosition(): Position {
-    const { ledger } = this.#parts;
-    const { records, hash } = ledger.usage();
-    return { records, hash, recoveredAtMs: ledger.summary().recoveredAtMs ?? 0 };
   }
 }

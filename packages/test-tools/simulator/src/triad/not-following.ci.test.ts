@@ -27,12 +27,16 @@ async function lateThird(): Promise<TwoRollbacks> {
 describe('a server that drops the appends of two servers from copies without a history', () => {
   it('is no stand-by, and raises one critical notice, also after a restart', async () => {
     const { cluster, good } = await lateThird();
-    for (let starts = 0; starts < 2; starts++) {
-      expect(await verdict(cluster)).toEqual(
-        degradedBy(/^NOT_FOLLOWING secondary-2: This server is rejecting log entries from /),
-      );
+    // Its position makes the others commit a recovery. With that entry, its restart shows where the logs differ.
+    const notices = [
+      ['NOT_FOLLOWING', /^NOT_FOLLOWING secondary-2: This server is rejecting log entries from /],
+      ['TWO_HISTORIES', /^TWO_HISTORIES /],
+    ] as const;
+    for (const [code, text] of notices) {
+      expect(await verdict(cluster)).toEqual(degradedBy(text, /^CHECKOUTS_CLOSED /));
       expect((await cluster.status(good)).noticeDetails).toMatchObject([
-        { code: 'NOT_FOLLOWING', severity: 'critical' },
+        { code, severity: 'critical' },
+        { code: 'CHECKOUTS_CLOSED' },
       ]);
       expect([good.state, await isReady(cluster, good)]).toEqual(['fenced', false]);
       good.kill();

@@ -135,6 +135,15 @@ export async function rivalNotices(cluster: Cluster, server: ClusterServer): Pro
   return (await cluster.status(server)).noticeDetails.filter(({ code }) => code === 'OTHER_INSTANCE');
 }
 
+/** Replaces usage files of a server that is down. */
+export async function writeUsageFiles({ disk }: ClusterServer, files: ReadonlyMap<string, string>): Promise<void> {
+  for (const [name, text] of files) {
+    const file = await disk.fileSystem().open(`${usageDirectory}/${name}`, 'replace');
+    await file.write(Buffer.from(text), 0, Buffer.byteLength(text), 0);
+    await file.close();
+  }
+}
+
 export async function usageLinesOf(server: ClusterServer): Promise<readonly string[]> {
   return [...(await usageFilesOf(server)).values()].join('').split('\n').slice(0, -1);
 }

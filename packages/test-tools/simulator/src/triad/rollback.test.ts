@@ -6,8 +6,11 @@ import { usageFilesOf } from '../checks/usage-checks.ts';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
-import { usageDirectory } from '../cluster/cluster-server.ts';
+import type { ScriptedLink } from '../cluster/scripted-link.ts';
+import { ScriptedSession } from '../cluster/scripted-session.ts';
+import { writeUsageFiles } from './rivals.test.fixture.ts';
 
+const closed = { denial: { code: 'NOT_OPEN_YET' } };
 const features = [
   { name: 'compare', version: '12.0', count: 20, leaseSeconds: 10, borrow: { longestSeconds: 86_400, countMax: 3 } },
 ];
@@ -48,6 +51,35 @@ async function show(cluster: Cluster, receipt: string): Promise<void> {
   for (const server of cluster.servers) await cluster.link(server, { hello: { receipt } });
 }
 
+/** The servers' own recoveries are all in the usage record. */
+async function recoveries(cluster: Cluster): Promise<number> {
+  await cluster.run(1_000);
+  const record = [...(await usageFilesOf(await cluster.leader())).values()].join('');
+  return record.split('"kind":"recovered"').length - 1;
+}
+
+/** Puts the usage files that the servers have now back after `rollBack`, as if only `log` had been replaced. */
+async function rollBackLogs(cluster: Cluster, rollBack: () => void, keeping = cluster.servers): Promise<void> {
+  await cluster.run(500);
+  const files = await usageFilesOf(cluster.server(1));
+  rollBack();
+  for (const server of keeping) await writeUsageFiles(server, files);
+}
+
+/** Starts the servers, and returns the answer to a checkout that is sent as soon as a leader serves. */
+async function firstCheckout(cluster: Cluster) {
+  await cluster.during(Promise.all(cluster.servers.map((server) => server.start())));
+  const links: ScriptedLink[] = [];
+  for (const server of cluster.servers) links.push(await cluster.link(server));
+  const leads = ({ received }: ScriptedLink): boolean =>
+    received.some((message) => message.t !== 'error' && 'state' in message && message.state === 'in-control');
+  await cluster.until('a leader', () => links.some(leads));
+  for (;;) {
+    const answer = await new ScriptedSession(links.find(leads)!).checkout();
+    if (answer.t !== 'error' || answer.code !== 'NOT_READY') return answer;
+  }
+}
+
 async function restartAll(cluster: Cluster): Promise<void> {
   for (const server of cluster.servers) server.kill();
   await cluster.startAll();
@@ -64,6 +96,7 @@ describe('older copies of all three data directories', () => {
     rollBack();
     await cluster.startAll();
     expect(await noticed(cluster)).toContain('A client has a signed receipt');
+    expect(await (await cluster.session(await cluster.leader())).checkout()).toMatchObject(closed);
     await cluster.during(client.close());
     await restartAll(cluster);
     expect(await noticed(cluster)).toContain('A client has a signed receipt');
@@ -108,21 +141,62 @@ describe('older copies of all three data directories', () => {
     expect(await noticed(cluster)).toContain('A client has a signed receipt');
   });
 
-  it('are noticed by usage files that were not replaced', { tags: 'slow' }, async () => {
+  it.each([
+    ['all servers', [1, 2, 3]],
+    ['the standbys', [2, 3]],
+  ])('close checkouts before the first one if %s have newer usage files', { tags: 'guarantee' }, async (_, ranks) => {
     const { cluster, rollBack } = await copied();
     await receiptOfCheckout(cluster);
-    await cluster.run(500);
-    const files = await usageFilesOf(cluster.server(1));
-    rollBack();
-    for (const { disk } of cluster.servers)
-      for (const [name, text] of files) {
-        const file = await disk.fileSystem().open(`${usageDirectory}/${name}`, 'replace');
-        await file.write(Buffer.from(text), 0, Buffer.byteLength(text), 0);
-        await file.close();
-      }
-    await cluster.startAll();
+    await rollBackLogs(
+      cluster,
+      rollBack,
+      ranks.map((rank) => cluster.server(rank)),
+    );
+    expect(await firstCheckout(cluster)).toMatchObject(closed);
     expect(await noticed(cluster)).toContain('The usage files contained usage record');
+    await restartAll(cluster);
+    expect(await recoveries(cluster)).toBe(1);
   });
+
+  it.each([
+    ['has caught up', 0, 0],
+    ['is still weeks behind', 50 * 24 * hourMs, 0],
+    ['and the clocks were rolled back too', hourMs / 2, -hourMs],
+  ])(
+    'close checkouts once, whichever receipts are replayed, if license time %s',
+    { tags: 'slow' },
+    async (_, ageMs, clockMs) => {
+      const { cluster, rollBack } = await copied();
+      for (const server of cluster.servers) server.kill();
+      await cluster.run(ageMs);
+      await cluster.startAll();
+      await admin(cluster, { verb: 'timeAccept' });
+      const receipts = [];
+      for (let times = 0; times < 4; times++) {
+        await cluster.run(1_000);
+        receipts.push(await receiptOfCheckout(cluster));
+      }
+      rollBack();
+      for (const server of cluster.servers) server.clock = { wallOffsetMs: clockMs };
+      await cluster.startAll();
+      for (const receipt of receipts) {
+        await show(cluster, receipt);
+        expect(await recoveries(cluster)).toBe(1);
+        // Each server gets its turn as the leader, and forgets what it has only in memory.
+        const leader = await cluster.leader();
+        leader.kill();
+        await cluster.leader();
+        await cluster.during(leader.start());
+      }
+    },
+  );
+});
+
+it("a single server's older log closes checkouts before the first one", { tags: 'slow' }, async () => {
+  const { cluster, rollBack } = await copied({ servers: 1 });
+  await receiptOfCheckout(cluster);
+  await rollBackLogs(cluster, rollBack);
+  expect(await firstCheckout(cluster)).toMatchObject(closed);
 });
 
 describe('a triad that has lost nothing', () => {
@@ -138,10 +212,10 @@ describe('a triad that has lost nothing', () => {
     await cluster.run(2_000);
     await cluster.startAll();
     await show(cluster, receipt);
-    expect(await noticed(cluster)).toBe('');
+    expect([await noticed(cluster), await recoveries(cluster)]).toEqual(['', 0]);
   });
 
-  it('ignores receipts that its servers have not signed for it, and grants seats whatever is shown', {
+  it('ignores receipts that its servers have not signed for it', {
     tags: 'slow',
   }, async () => {
     const { cluster } = await copied();
@@ -161,10 +235,9 @@ describe('a triad that has lost nothing', () => {
       await signed(identity, 'other'),
     ];
     for (const claim of claims) await show(cluster, claim);
-    expect(await noticed(cluster)).toBe('');
+    expect([await noticed(cluster), await recoveries(cluster)]).toEqual(['', 0]);
     await show(cluster, await signed(identity));
     expect(await noticed(cluster)).toContain('record 999');
-    expect(await (await cluster.session(await cluster.leader())).checkout()).toMatchObject({ t: 'granted' });
   });
 });
 

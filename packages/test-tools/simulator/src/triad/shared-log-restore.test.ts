@@ -110,6 +110,13 @@ describe('a shared log that was restored from a backup', () => {
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
   });
 
+  it('is recovered by its usage files if all servers restart together', async () => {
+    const cluster = await restored();
+    for (const server of cluster.servers) server.kill({ lose: 'nothing' });
+    await cluster.during(Promise.all(cluster.servers.map((server) => server.start({ isNew: false }))));
+    expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
+  });
+
   it('is recovered before a grant even if the log has grown past the lost record', async () => {
     const cluster = await restored();
     const others = cluster.servers.slice(1);

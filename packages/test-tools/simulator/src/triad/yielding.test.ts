@@ -1,5 +1,6 @@
 import { lastingYieldVersion } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
+import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import {
@@ -16,6 +17,7 @@ import {
   start,
   startStale,
   twoSeats,
+  writeUsageFiles,
 } from './rivals.test.fixture.ts';
 
 const denied = 'OTHER_INSTANCE';
@@ -36,7 +38,11 @@ async function oldSiteYields(): Promise<Cluster> {
 }
 
 /** Only the link had failed. The third server was recovered, and yields to the others. */
-async function recoveredYields(options: ClusterOptions, ledgerVersionMax?: number): Promise<Cluster> {
+async function recoveredYields(
+  options: ClusterOptions,
+  ledgerVersionMax?: number,
+  reloaded?: ClusterOptions['features'],
+): Promise<Cluster> {
   const cluster = await Cluster.make(options);
   if (ledgerVersionMax !== undefined)
     for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: ledgerVersionMax };
@@ -44,6 +50,16 @@ async function recoveredYields(options: ClusterOptions, ledgerVersionMax?: numbe
   await cluster.run(2_000);
   cutOffThird(cluster);
   await cluster.run(3_000);
+  if (reloaded !== undefined) {
+    // A reload waits for each server that still has a link.
+    await cluster.run(2 * quietMs);
+    const leader = await cluster.leader();
+    const request = {
+      verb: 'reload',
+      license: await cluster.signLicense({ id: 'license-2', features: reloaded }),
+    } as const;
+    expect(await (await cluster.link(leader)).admin(leader.adminToken, request)).toMatchObject({ t: 'adminAnswer' });
+  }
   await recover(cluster, cluster.server(3));
   await cluster.run(openingMs);
   cluster.network.heal();
@@ -77,6 +93,30 @@ describe('an instance that yields stays closed', () => {
     const leader = cluster.leaders()[0]!;
     expect(await (await cluster.session(leader)).checkout()).toMatchObject({ denial: { message: text } });
   });
+
+  it.each([lastingYieldVersion - 1, lastingYieldVersion])(
+    'through an automatic recovery, under ledger version %i',
+    slow,
+    async (version) => {
+      const cluster = await recoveredYields(twoSeats, version);
+      cutOffThird(cluster);
+      const third = cluster.server(3);
+      await cluster.run(1_000);
+      const log = third.disk.clone();
+      await (await cluster.link(third)).admin(third.adminToken, { verb: 'drain', server: third.name });
+      await cluster.run(1_000);
+      const files = await usageFilesOf(third);
+      third.kill();
+      third.disk.rollback(log);
+      await writeUsageFiles(third, files);
+      await start(cluster, third);
+      await cluster.run(3 * quietMs);
+      expect((await cluster.status(third)).noticeDetails).toContainEqual(
+        expect.objectContaining({ code: 'ROLLED_BACK' }),
+      );
+      expect(await answers(cluster)).toEqual({ 1: 'granted', 3: denied });
+    },
+  );
 
   it('if the rival is a restored copy, although a server with its key is a member', slow, async () => {
     const cluster = await Cluster.start(twoSeats);
@@ -127,6 +167,18 @@ describe('the last rejoin ends the yielding', () => {
     const { noticeDetails, nextSteps } = await cluster.status(cluster.server(3));
     const text = expect.stringMatching(/2\d h/);
     expect([noticeDetails, nextSteps]).toMatchObject([[{ code: 'CHECKOUTS_CLOSED', text }], undefined]);
+  });
+
+  it.each([
+    ['longer leases', { leaseSeconds: 60 }, 'NOT_OPEN_YET'],
+    ['more seats', { count: 9 }, 'granted'],
+  ])('and the instance waits for longer leases that only the rival had: %s', slow, async (_, change, outcome) => {
+    const [compare, render] = twoSeats.features;
+    const options = { ...twoSeats, features: [compare, render, unused] };
+    const cluster = await recoveredYields(options, undefined, [{ ...compare, ...change }, render, unused]);
+    for (const rank of [1, 2]) await rejoinThird(cluster, rank);
+    await cluster.run(quietMs);
+    expect(await outcomes(cluster)).toEqual([outcome]);
   });
 
   it('also if the rival was one of the voters', slow, async () => {

@@ -38,7 +38,7 @@ const events = [
   'connections are reset',
 ] as const;
 
-const eventsAfterYielding = ['nothing', 'the link fails again', 'a confirmation'] as const;
+const eventsAfterYielding = ['nothing', 'nothing', 'the link fails again', 'a confirmation'] as const;
 /** A failed link outlasts the longest hold by this many rounds. */
 const silenceRounds = 100;
 
@@ -185,12 +185,14 @@ export class SiteReturn implements LossHooks {
     }
   }
 
-  /** What may follow if an instance yields. Its silent rival is either cut off or dead, and it can't tell which. */
+  /** Lets the instances meet, so that one yields. Its rival is then either cut off or dead, and it can't tell which. */
   async #playAfterYielding(waitMs: number): Promise<void> {
     const { cluster, trace, reached } = this.#parts;
     const sites = this.#sites;
     const event = cluster.world.random.fork('after yielding').pick(eventsAfterYielding);
     if (event === 'nothing') return;
+    for (const link of sites.linksDown) sites.restore(link);
+    if (sites.stopped.length > 1) await this.#playEvent('the site boots');
     await sites.settle();
     const { leader } = this.#yielding;
     if (leader === undefined) return;
@@ -202,7 +204,6 @@ export class SiteReturn implements LossHooks {
       await cluster.run(waitMs + silenceRounds * sites.roundMs);
       return;
     }
-    if (sites.linksDown.length > 0) return;
     if ((await this.#commands.confirmOtherGone(leader)) !== undefined) reached('a refused confirmation');
     // Only the old site ever loses power.
     if (instanceOf(leader) !== this.#recovered) return;
