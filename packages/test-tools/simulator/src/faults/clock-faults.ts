@@ -1,8 +1,11 @@
-import { minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
+import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { type FaultInjector, type FaultTools, type Injected, someProduct } from './fault.ts';
+import type { episodeFaults } from './fault-kinds.ts';
+import { powerCut } from './process-faults.ts';
 
-type ClockFault = 'drift' | 'clockStep' | 'clockLeap' | 'clientClockStep';
+type ClockFault = 'drift' | 'clockStep' | 'clockLeap' | 'clientClockStep' | (typeof episodeFaults)[number];
 
 /** Faults of clocks. Drift stays within the bound that the lease rule assumes. */
 export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector> {
@@ -17,15 +20,42 @@ export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector
     clockStep: ({ server, random }) => (server.isUp ? stepClock(server.runtime, random) : undefined),
     clockLeap: ({ random }) => {
       const byMs = random.between(61, 1_440) * minuteMs;
-      for (const server of servers) {
-        if (server.isUp) server.runtime.stepWall(byMs);
-        // The clock belongs to the host, so the next process has the same drift.
-        server.clock = { ...server.clock, wallOffsetMs: (server.clock.wallOffsetMs ?? 0) + byMs };
-      }
+      stepAllClocks(servers, byMs);
       return { what: `all servers by ${byMs / minuteMs} min` };
+    },
+    fullStop: ({ random }) => {
+      const forMs = random.between(2, 40 * 24) * hourMs;
+      const cut = powerCut(tools, random);
+      stepAllClocks(servers, forMs);
+      return { ...cut, what: `all servers for ${forMs / hourMs} h` };
+    },
+    wrongStart: ({ random, lastsMs }) => {
+      const byMs = random.between(2, 40 * 24) * hourMs;
+      const { undo: boot, ...cut } = powerCut(tools, random);
+      stepAllClocks(servers, byMs);
+      const booting = tools.world.schedule((random.float() * lastsMs) / 4, boot);
+      const undo = (): void => {
+        booting.cancel();
+        boot();
+        stepAllClocks(servers, -byMs);
+      };
+      return { ...cut, what: `all servers start ${byMs / hourMs} h ahead`, undo };
+    },
+    wrongYear: ({ random }) => {
+      const byMs = random.between(36, 1_000) * dayMs;
+      stepAllClocks(servers, byMs);
+      return { what: `all servers by ${byMs / dayMs} days`, undo: () => stepAllClocks(servers, -byMs) };
     },
     clientClockStep: ({ random }) => stepClock(someProduct(tools, random)?.runtime, random),
   };
+}
+
+/** The clock belongs to the host, so the next process has it too. */
+export function stepAllClocks(servers: readonly ClusterServer[], byMs: number): void {
+  for (const server of servers) {
+    if (server.isUp) server.runtime.stepWall(byMs);
+    server.clock = { ...server.clock, wallOffsetMs: (server.clock.wallOffsetMs ?? 0) + byMs };
+  }
 }
 
 /** The drift that one clock may have if two clocks may differ by `apart`: one may be slow while the other is fast. */

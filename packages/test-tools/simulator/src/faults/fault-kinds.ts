@@ -33,6 +33,9 @@ export const usualFaults = [
   'clientClockStep',
 ] as const;
 
+/** Faults that move the clocks of all servers by days or years. */
+export const episodeFaults = ['fullStop', 'wrongStart', 'wrongYear'] as const;
+
 /** Faults caused by a hostile client. */
 export const floodFaultKinds = [
   'floodStatus',
@@ -49,7 +52,7 @@ export const floodFaultKinds = [
 export type FloodFault = (typeof floodFaultKinds)[number];
 
 /** All kinds of fault in a run. `feignedCrash` occurs only where products share machines. */
-export const faultKinds = [...usualFaults, 'feignedCrash', ...floodFaultKinds] as const;
+export const faultKinds = [...usualFaults, ...episodeFaults, 'feignedCrash', ...floodFaultKinds] as const;
 
 /** One of {@link faultKinds}. */
 export type FaultKind = (typeof faultKinds)[number];
@@ -74,7 +77,7 @@ export function isAccountAction(kind: ActionKind): kind is AccountAction {
  * All actions of an operator. `exchange`: a license that replaces one machine. `policy`: new rules. `ask`: a read-only
  * request.
  */
-export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask', ...accountActions] as const;
+export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask', 'timeReset', ...accountActions] as const;
 
 /** One of {@link actionKinds}. */
 export type ActionKind = (typeof actionKinds)[number];

@@ -32,14 +32,7 @@ export function processFaults(tools: FaultTools): Record<ProcessFault, FaultInje
       };
     },
     crashInChange: ({ random }) => crashInChange(tools, random),
-    powerCut: ({ random }) => {
-      const undo = servers.filter(({ isUp }) => isUp).map((server) => killServer(tools, server, { random }));
-      return {
-        what: 'all servers',
-        disturbs: { hosts: servers.map(({ name }) => name) },
-        undo: () => void undo.map((each) => each()),
-      };
-    },
+    powerCut: ({ random }) => powerCut(tools, random),
     stop: ({ server }) => {
       if (!server.isUp) return undefined;
       let isOver = false;
@@ -75,6 +68,17 @@ export function processFaults(tools: FaultTools): Record<ProcessFault, FaultInje
         lastsMs: random.chance(0.4) ? marginMs + random.float() * electionTimeoutMinMs : lastsMs,
       };
     },
+  };
+}
+
+/** Kills all servers at the same time. */
+export function powerCut(tools: FaultTools, random: SeededRandom): Injected & { readonly undo: Undo } {
+  const { servers } = tools;
+  const undo = servers.filter(({ isUp }) => isUp).map((server) => killServer(tools, server, { random }));
+  return {
+    what: 'all servers',
+    disturbs: { hosts: servers.map(({ name }) => name) },
+    undo: () => void undo.map((each) => each()),
   };
 }
 

@@ -137,9 +137,13 @@ export class LogPaths {
         if (seatPools(entry.ledger).some(({ count, inUse }) => count !== 'uncounted' && inUse > count))
           coverage.sometimes('licenseBelowUse');
         return;
-      case 'acceptTime':
-        if (entry.ledger.summary().licenseTimeMs - entry.licenseTimeBeforeMs > hourMs)
-          coverage.sometimes('leapAccepted');
+      case 'clock':
+        if (command.at - entry.licenseTimeBeforeMs <= hourMs) return;
+        if (command.step === 'accepted') coverage.sometimes('leapAccepted');
+        if (command.step === 'start') coverage.sometimes('steppedAtStart');
+        return;
+      case 'resetTime':
+        if (reply.kind === 'ok') coverage.sometimes(command.isUndo === true ? 'stepUndone' : 'timeReset');
         return;
       default:
         return;

@@ -110,6 +110,9 @@ const namedPaths = {
   licenseCaughtUp: 'a server learned of a reload late',
   leapPending: 'license time would have leapt, and waited',
   leapAccepted: 'an operator accepted the leap',
+  steppedAtStart: 'servers followed their clocks from their first command',
+  stepUndone: 'the clocks returned, and the servers undid their step',
+  timeReset: 'an operator set license time back',
 } as const;
 
 /** The description of each rare path. */

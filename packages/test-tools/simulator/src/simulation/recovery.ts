@@ -34,6 +34,8 @@ export interface RecoveryParts {
 
 /** How long each step of the recovery may take, ms. */
 const recoveryMsMax = 60_000;
+/** The operator resets license time if it is further ahead. A smaller jump is no step, and the clocks catch up, ms. */
+const aheadMsMax = 3_600_000;
 /** How often the usage record is checked, ms. */
 const usagePollMs = 250;
 
@@ -49,6 +51,7 @@ export async function recover(parts: RecoveryParts): Promise<void> {
     servers.some((server) => server.state === 'in-control' && server.server.inspect().ledger.summary().isOpen),
   );
   await need(parts, "the operator's questions answered", () => operator.isIdle);
+  await resetTime(parts);
   await liftPolicy(parts);
   let closed = 0;
   for (const product of products) void product.stop().then(() => closed++);
@@ -89,6 +92,17 @@ async function returnAll(parts: RecoveryParts): Promise<void> {
     throw new Violation('I5', `${left.id} of ${left.feature} is borrowed by ${left.host}, which knows nothing of it`);
 }
 
+/** A wrong clock never ends a license permanently (I7): a reset must bring license time back to the clocks. */
+async function resetTime(parts: RecoveryParts): Promise<void> {
+  let isReset = false;
+  void parts.operator
+    .resetTime(() => aheadMs(parts) > aheadMsMax)
+    .then(() => {
+      isReset = true;
+    });
+  await need(parts, 'license time at the clocks', () => isReset);
+}
+
 async function liftPolicy(parts: RecoveryParts): Promise<void> {
   let isLifted = false;
   void parts.operator.liftPolicy(parts.hasRules).then(() => {
@@ -126,11 +140,16 @@ async function audit(parts: RecoveryParts): Promise<void> {
  * How long a step may take that waits for a deadline in license time. Wrong clocks may have moved license time ahead.
  * It then stands still until the clocks have caught up.
  */
-function deadlinePatienceMs({ servers }: RecoveryParts): number {
-  const aheadMs = servers
+function deadlinePatienceMs(parts: RecoveryParts): number {
+  return recoveryMsMax + aheadMs(parts);
+}
+
+/** How far license time is ahead of a server's clock at most. */
+function aheadMs({ servers }: RecoveryParts): number {
+  const differencesMs = servers
     .filter(({ isUp }) => isUp)
     .map(({ server, runtime }) => server.inspect().ledger.summary().licenseTimeMs - runtime.now());
-  return recoveryMsMax + Math.max(0, ...aheadMs);
+  return Math.max(0, ...differencesMs);
 }
 
 /** Returns false if the policy or the license has changed meanwhile. */

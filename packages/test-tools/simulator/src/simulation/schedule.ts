@@ -2,6 +2,7 @@ import type { SeededRandom } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit/internal';
 import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
+import { generateClockEpisodes } from './clock-episodes.ts';
 import { withSufficientLog } from './log-capacity.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
 import { withRegions, withUsableLeases } from './round-trips.ts';
@@ -91,6 +92,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   const forAccounts = random.fork('accounts');
   const hasAccounts = forAccounts.chance(accountsShare);
   const forActions = random.fork('deeds');
+  const episodes = generateClockEpisodes(random.fork('clock episodes'), faults.length === 0 ? 0 : seconds);
   // Syncs should meet bookings.
   const jobs = hasAccounts ? Math.max(1, plan.jobs) : plan.jobs;
   return {
@@ -112,6 +114,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
       ...(plan.machines > 0 && faults.length > 0
         ? generateFeignedCrashes(random.fork('feigned crashes'), seconds)
         : []),
+      ...episodes.faults,
     ].sort((a, b) => a.atMs - b.atMs),
     actions: [
       ...generateExchange(random.fork('exchange'), plan.servers, seconds),
@@ -124,6 +127,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
         }),
       ),
       ...(hasAccounts ? generateAccountActions(forAccounts, seconds) : []),
+      ...episodes.actions,
     ].sort((a, b) => a.atMs - b.atMs),
   };
 }

@@ -75,6 +75,8 @@ export class OperatorActions {
         };
       case 'timeAccept':
         return { verb: 'timeAccept' };
+      case 'timeReset':
+        return { verb: 'timeReset', yes: true };
       case 'repair':
         return { verb: 'repair', server: server.name };
       case 'policy':

@@ -86,14 +86,23 @@ export class Operator {
     };
   }
 
-  /** Applies an empty policy, at one server after the other, until `hasRules` returns false. */
-  async liftPolicy(hasRules: () => boolean): Promise<void> {
+  /** Applies an empty policy until `hasRules` returns false. */
+  liftPolicy(hasRules: () => boolean): Promise<void> {
+    return this.#repeat({ verb: 'policyApply', text: noPolicy }, 'no policy', hasRules);
+  }
+
+  /** Resets license time until `isAhead` returns false. */
+  resetTime(isAhead: () => boolean): Promise<void> {
+    return this.#repeat({ verb: 'timeReset', yes: true }, 'a reset', isAhead);
+  }
+
+  /** Sends a request to one server after the other. */
+  async #repeat(request: AdminRequest, what: string, isNeeded: () => boolean): Promise<void> {
     const { servers } = this.#parts;
-    const request: AdminRequest = { verb: 'policyApply', text: noPolicy };
-    for (let at = 0; hasRules(); at++) {
+    for (let at = 0; isNeeded(); at++) {
       const asked = servers[at % servers.length]!;
-      if (!(await this.#ask({ request, asked, what: `no policy at ${asked.name}` })))
-        await sleep(this.#runtime, repairEveryMs);
+      await this.#ask({ request, asked, what: `${what} at ${asked.name}` });
+      if (isNeeded()) await sleep(this.#runtime, repairEveryMs);
     }
   }
 

@@ -43,7 +43,8 @@ function timeFaults({ report, beganMs }: Look, knowledge: Knowledge): string[] {
   const isPresent = shownMs >= beganMs - promised.slackMs && shownMs <= knowledge.nowMs + promised.slackMs;
   if (!isPresent || report.stale) faults.push(`the status shows the time ${report.licenseTime}`);
   for (const { code, text } of report.noticeDetails ?? [])
-    if (code === 'CLOCK_OFF' || code.startsWith('TIME_')) faults.push(`every clock is right, but a notice says: ${text}`);
+    if (code === 'CLOCK_OFF' || code.startsWith('TIME_'))
+      faults.push(`every clock is right, but a notice says: ${text}`);
   const inUse = report.pools[0]?.inUse ?? 0;
   const known = knowledge.seatsSince(beganMs).length;
   if (inUse > known) faults.push(`the status shows ${inUse} seats in use, but at most ${known} are`);
