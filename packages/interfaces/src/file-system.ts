@@ -42,6 +42,12 @@ export interface FileSystem {
   removeFolder?(path: string): Promise<void>;
   /** The space that is left on the disk of a directory, or undefined if it is unknown. Never rejects. */
   freeBytes?(directory: string): Promise<number | undefined>;
+  /**
+   * Takes an exclusive lock on a file, which is created if necessary. The lock ends with `release`, or with the process.
+   * If it is taken, the result names its holder for a message. Without this method, a directory is locked by a process
+   * id, which other containers and machines can't check.
+   */
+  lock?(path: string): Promise<{ release(): void } | { readonly holder: string }>;
   /** Makes created, renamed and removed files of a directory durable. */
   syncFolder(path: string): Promise<void>;
 }

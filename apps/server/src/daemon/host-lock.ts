@@ -1,9 +1,8 @@
-import { constants } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { sha256Hex } from '@lic/core';
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
 import { isTransient } from '@lic/interfaces/internal';
+import { tryLockFile } from '@lic/runtime/internal/file-lock';
 import type { HostLocks } from '@lic/server-app';
 
 type Release = () => Promise<void>;
@@ -13,13 +12,11 @@ type Release = () => Promise<void>;
  * locks.
  */
 const abstractNameBytes = 108;
-/** `O_EXLOCK` of macOS and the BSDs, which Node does not name. */
-const exclusiveLockFlag = 0x20;
-const heldCodes: ReadonlySet<string> = new Set(['EADDRINUSE', 'EAGAIN']);
 
 /**
  * Machine-wide locks that the operating system releases when the process exits: an abstract socket on Linux, a named
- * pipe on Windows, and a locked file elsewhere. On Linux, each network namespace has its own abstract sockets.
+ * pipe on Windows, and a locked file elsewhere. On Linux, each network namespace has its own abstract sockets. A file
+ * would be seen by fewer processes there, since a service shares no writable directory with the others.
  */
 export class SystemHostLocks implements HostLocks {
   readonly #logger: Logger;
@@ -54,9 +51,9 @@ export class SystemHostLocks implements HostLocks {
     try {
       if (process.platform === 'linux') return await listen(`\0${name}`.padEnd(abstractNameBytes, '-'));
       if (process.platform === 'win32') return await listen(`\\\\.\\pipe\\${name}`);
-      return await lockFile(`/tmp/${name}.lock`);
+      return lockFile(`/tmp/${name}.lock`);
     } catch (error) {
-      if (heldCodes.has(errorCode(error))) return undefined;
+      if (errorCode(error) === 'EADDRINUSE') return undefined;
       if (isTransient(error)) throw error;
       // A sandbox that forbids the lock must not keep a legitimate server from starting.
       this.#logger.warn('cannot detect a second server with this identity on this machine', {
@@ -75,8 +72,7 @@ function listen(path: string): Promise<Release> {
   });
 }
 
-async function lockFile(path: string): Promise<Release> {
-  const { O_RDONLY, O_CREAT, O_NONBLOCK, O_NOFOLLOW } = constants;
-  const file = await open(path, O_RDONLY | O_CREAT | O_NONBLOCK | O_NOFOLLOW | exclusiveLockFlag, 0o444);
-  return () => file.close();
+function lockFile(path: string): Release | undefined {
+  const lock = tryLockFile(path);
+  return lock && (async () => lock.release());
 }

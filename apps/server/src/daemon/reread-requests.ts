@@ -79,6 +79,19 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
   );
 }
 
+/** Whether a server is watching this data directory. If so, it rereads its configuration. */
+export async function takesRereadRequest(data: string, runtime: Runtime): Promise<boolean> {
+  const { request } = filesIn(data);
+  await writeFile(request, '');
+  const untilMs = runtime.monotonic() + 3 * serverPollMs;
+  while (runtime.monotonic() < untilMs) {
+    await sleep(runtime, askerPollMs);
+    if (!(await exists(request))) return true;
+  }
+  await rm(request, { force: true });
+  return false;
+}
+
 async function readAnswer(path: string): Promise<RereadOutcome> {
   return parseBySchema(outcomeSchema, JSON.parse(await readFile(path, 'utf8')));
 }

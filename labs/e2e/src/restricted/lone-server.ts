@@ -16,7 +16,7 @@ export async function run(command: Command, ...args: readonly string[]) {
 }
 
 /** Writes the files of a single server that has seats of `compare`. */
-export async function loneServer(site: TemporaryDirectory) {
+export async function loneServer(site: TemporaryDirectory, overrides: Record<string, unknown> = {}) {
   const features = [{ name: 'compare', version: '1', count: 5 }];
   const terms = { vendor: 'acme', licensee: 'Test', servers: [{ rank: 1, name: 'only' }], features };
   await writeFile(site.at('terms.json'), JSON.stringify(terms));
@@ -26,7 +26,7 @@ export async function loneServer(site: TemporaryDirectory) {
     terms: site.at('terms.json'),
     basePort,
     tls: true,
-    overrides: {},
+    overrides,
   });
   const config = servers[0]?.configPath ?? '';
   const access = ['--dir', directory];

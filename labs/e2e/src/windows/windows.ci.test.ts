@@ -161,14 +161,22 @@ it('a seat survives a killed leader, which returns, and Ctrl-C stops servers cle
   await run.line('pid');
   const [grant] = await held(1);
   const { inControl } = await status();
-  const { pid, config = '' } = servers.find(({ rank }) => rank === inControl) ?? {};
+  const { pid, name = '', config = '' } = servers.find(({ rank }) => rank === inControl) ?? {};
   expect(await wine.run('taskkill', '/f', '/pid', String(pid))).toMatchObject({ code: 0 });
   await run.line('resumed with the same seat');
   expect(await held(1)).toMatchObject([{ id: grant?.id }]);
 
+  // After a power cut, a system process may have the id in a dead server's lock file, also in that of an older release.
+  const systemPid = /"services\.exe","(\d+)"/.exec((await wine.run('tasklist', '/fo', 'csv')).output)?.[1];
+  const log = inTriad(name, 'data', 'log');
+  expect(systemPid).toBeDefined();
+  const bootId = (await readdir(log)).find((file) => file.includes(`.${pid}.`))?.split('.')[1];
+  for (const serial of [0, 1]) await writeFile(join(log, `lock.${bootId}.${systemPid}.0.${serial}`), '');
+
   // As a service wrapper runs it: without a console, and stopped by Ctrl-C.
   const server = start('serve', '-c', config);
   await until('all servers take part', async () => !(await status()).degraded, { seen: () => server.output });
+  expect(await lic('serve', '-c', config)).toEqual({ code: 1, output: expect.stringContaining('STORE_IN_USE') });
   expect(await finish(run)).toMatchObject({ code: 0 });
   expect(await lic('backup', 'triad.backup', '--dir', 'triad')).toMatchObject({ code: 0 });
   expect((await lic('report', 'verify', '--dir', 'triad')).output).toContain('The usage record is valid');
@@ -177,6 +185,6 @@ it('a seat survives a killed leader, which returns, and Ctrl-C stops servers cle
 
   triad.pressCtrlC();
   expect(await triad.ended()).toMatchObject({ code: 0 });
-  for (const { name } of servers.filter(({ rank }) => rank !== inControl))
-    expect(await readFile(inTriad(name, 'server.log'), 'utf8')).toContain('"stopped"');
+  for (const other of servers.filter(({ rank }) => rank !== inControl))
+    expect(await readFile(inTriad(other.name, 'server.log'), 'utf8')).toContain('"stopped"');
 });

@@ -11,13 +11,7 @@ import type {
   StoreDamage,
   Timer,
 } from '@lic/interfaces';
-import {
-  currentProcess,
-  isOutOfReach,
-  lockDirectory,
-  nodeFileSystem,
-  type ProcessIdentity,
-} from '@lic/replication/internal';
+import { isOutOfReach, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
 import { runtime as realRuntime } from '@lic/runtime';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
 import { recordFileBytesMax } from './record-file.ts';
@@ -119,7 +113,7 @@ class FileLogStore implements LogStore {
     const directory = this.#directory;
     try {
       await this.#fileSystem.makeFolder(directory);
-      this.#unlock = await lockDirectory(this.#fileSystem, directory, this.#process ?? (await currentProcess()));
+      this.#unlock = await lockDirectory(this.#fileSystem, directory, this.#process);
       const { storeDirectory, writer, contents } = await StoreDirectory.open({
         fileSystem: this.#fileSystem,
         directory,

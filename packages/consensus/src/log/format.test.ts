@@ -87,7 +87,7 @@ describe('formats', () => {
       // The next segment is prepared in the background, and closing the store would abandon it.
       await expect.poll(() => readdir(dir), { timeout: 30_000 }).toEqual(expect.arrayContaining(names));
       await store.close();
-      expect((await readdir(dir)).sort()).toEqual(names);
+      expect((await readdir(dir)).sort()).toEqual([...names, 'lock.holder'].sort());
       for (const file of await readdir(fixture))
         expect((await readFile(join(dir, file))).equals(await readFile(join(fixture, file))), file).toBe(true);
     }));

@@ -88,7 +88,7 @@ describe('processes', () => {
     await kill(writer, lines, 0);
     await store.open();
     await store.close();
-    expect((await readdir(directory)).filter((name) => name.startsWith('lock'))).toEqual([]);
+    expect((await readdir(directory)).filter((name) => name.startsWith('lock'))).toEqual(['lock.holder']);
   });
 
   it('that start concurrently never both get the lock', async () => {

@@ -1,6 +1,6 @@
 // Logs on disk, for lic's own packages: files, the lock of a directory, and records. They may change in any version.
 export { type FoundRecord, findRecords, readAroundErrors } from './disk/damaged-files.ts';
-export { lockDirectory } from './disk/directory-lock.ts';
+export { lockDirectory, lockFileName } from './disk/directory-lock.ts';
 export { DiskError, FileInDoubt } from './disk/disk-errors.ts';
 export {
   closeQuietly,
@@ -14,6 +14,7 @@ export {
   WriteFailure,
   writeFully,
 } from './disk/file-system.ts';
+export { pidLocksIn } from './disk/pid-lock.ts';
 export { currentProcess, type ProcessIdentity } from './disk/process-identity.ts';
 export {
   decodeRecord,

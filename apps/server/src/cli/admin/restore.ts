@@ -2,6 +2,7 @@ import { dirname } from 'node:path';
 import { runtime } from '@lic/runtime';
 import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
+import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { consequencesOf } from '../../site/backup/consequences.ts';
 import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
@@ -41,6 +42,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const consequences = consequencesOf(backup, plan.license, runtime.now());
   const rollback = rollbackAfterRestore(backup, plan.license, config);
   if (yes) prepareDirectory(dirname(path));
+  using _lock = yes ? await lockDataDirectory(config.data) : undefined;
   const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);

@@ -7,6 +7,7 @@ import { SharedWork } from '@lic/server-app';
 import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
+import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
 import { takeFirstStart } from '../../daemon/first-start.ts';
 import { LiveSettings } from '../../daemon/live-settings.ts';
@@ -56,7 +57,9 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   process.once('SIGHUP', () => (hasEarlyHangUp = true));
   const config = await readServerConfig(options.config);
   await checkNotMoving(options.config);
-  const log = openServerLog(config.data, runtime);
+  // It is never released: the process may write until it exits.
+  let lock: Disposable | undefined;
+  const log = openServerLog(() => lock && config.data, runtime);
   const logger = createPinoLogger(config.logLevel, log);
   let rereads: SharedWork<RereadOutcome> | undefined;
   using interrupted = untilInterrupted({ reload: () => void rereads?.next() });
@@ -66,10 +69,12 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     exitNow(1);
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
-  const isNew = (await takeFirstStart(config.data, runtime.now())) || options.new === true;
+  let isNew = options.new === true;
   // A service manager retries a failed start itself, and its start command would hang while this process retried.
   const retriesStart = !isReadinessAwaited();
   const compose = async () => {
+    lock ??= await asConfigError('data', config.data, 'a writable directory', lockDataDirectory(config.data));
+    if (await takeFirstStart(config.data, runtime.now())) isNew = true;
     const live = await LiveSettings.read(config);
     rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
     const server = await composeServer(config, {

@@ -13,8 +13,8 @@ export const droppedNoticeMs = 3_600_000;
 /** Where a server's log lines go. */
 export type ServerLog = Pick<LineBuffer, 'write' | 'dropped'>;
 
-/** Opens standard error for the log of the server with this data directory. */
-export function openServerLog(data: string, clock: Pick<Runtime, 'now'>): ServerLog {
+/** Opens standard error for a server's log. `lockedData` returns the data directory once the server may write there. */
+export function openServerLog(lockedData: () => string | undefined, clock: Pick<Runtime, 'now'>): ServerLog {
   const last: string[] = [];
   const output = backgroundOutput(2, {
     gapLine(droppedTotal) {
@@ -22,7 +22,10 @@ export function openServerLog(data: string, clock: Pick<Runtime, 'now'>): Server
       const msg = 'log lines were dropped because they could not be written to standard error';
       return withPriority(`${JSON.stringify({ level: 'warn', time, pid: process.pid, droppedTotal, msg })}\n`);
     },
-    onUnwritten: () => writeOnce(join(data, 'last-lines.log'), last.join('')),
+    onUnwritten() {
+      const data = lockedData();
+      if (data !== undefined) writeOnce(join(data, 'last-lines.log'), last.join(''));
+    },
   });
   return {
     write(line) {

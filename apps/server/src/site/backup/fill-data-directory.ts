@@ -4,18 +4,16 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { type Restored, restoreDataFolder } from '@lic/server-app/internal';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
 import { usageLinesIn } from './backup-file.ts';
 import type { RestorePlan } from './plan-restore.ts';
 import type { Backup } from './read-backup.ts';
 import { checkRestoreRoom } from './restore-room.ts';
 
-/** Writes a backup into the data directory of a stopped server. Throws `FOLDER_NOT_EMPTY` if that has a log. */
+/** Writes a backup into a data directory that the caller has locked. Throws `FOLDER_NOT_EMPTY` if that has a log. */
 export async function fillDataDirectory(
   data: string,
   { file, backup, plan }: { readonly file: string; readonly backup: Backup; readonly plan: RestorePlan },
 ): Promise<Restored> {
-  await makeDirectory(data);
   await checkRestoreRoom(data, backup);
   return restoreDataFolder({
     runtime,

@@ -1,10 +1,11 @@
-import { readdir, realpath, rm } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { readdir, rm } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { lockFileName } from '@lic/consensus/internal';
 import { joinLicenses, parseTerms, verifyLicenses } from '@lic/core';
 import { signLicenseWith } from '@lic/core/internal';
-import { LicError, silentLogger } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { SystemHostLocks } from '../../daemon/host-lock.ts';
+import { tryLockFile } from '@lic/runtime/internal/file-lock';
 import { replaceFile } from '../../files/replace-file.ts';
 import { typed } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -62,13 +63,13 @@ export async function prepareDemoDirectory(options: DemoOptions, size: SiteSize)
 /** Marks an empty directory as a demo's, or clears one that has the mark. It stays locked while this process runs. */
 async function claim(directory: string): Promise<void> {
   const paths = triadPaths(directory);
-  const isEmpty = !(await exists(directory)) || (await readdir(directory)).length === 0;
+  const isEmpty = !(await exists(directory)) || (await readdir(directory)).every((name) => name === lockFileName);
   if (!isEmpty && !(await exists(paths.demoMark)))
     throw usageError(
       `${typed(directory)} contains files that are not from a demo, so it was not changed. Specify a new directory with --dir.`,
     );
   await makeTriadDirectory(directory);
-  if (!(await new SystemHostLocks(silentLogger).acquire(`demo ${await realpath(directory)}`)))
+  if (tryLockFile(join(directory, lockFileName)) === undefined)
     throw new LicError('ALREADY_RUNNING', `The demo in ${typed(directory)} is already running. Stop it first.`);
   await replaceFile(paths.demoMark, markText);
   await checkNotRunning(directory, sampleTerms.servers);

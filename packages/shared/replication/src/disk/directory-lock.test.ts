@@ -4,67 +4,60 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { lockDirectory } from './directory-lock.ts';
 import type { ProcessIdentity } from './process-identity.ts';
 
-const identity = (over: Partial<ProcessIdentity>, alive: (other: { pid: number }) => boolean): ProcessIdentity => ({
-  pid: 1,
+/** A process to which all others look alive, or all look dead. */
+const identity = (pid: number, others: 'alive' | 'dead'): ProcessIdentity => ({
+  pid,
   startedAt: '10',
   bootId: 'boot-1',
-  isAlive: (other) => Promise.resolve(alive(other)),
-  ...over,
+  isAlive: () => Promise.resolve(others === 'alive'),
 });
 
+const filesOf = (disk: SimulatedDisk) => delayFiles(disk.fileSystem(), AnswerDelay.withoutWorld(onTestFinished));
+const inUse = { code: 'STORE_IN_USE' };
+
 describe('directory lock', () => {
-  it('is taken over from a dead process, and is free again once released', async () => {
-    const fileSystem = delayFiles(new SimulatedDisk().fileSystem(), AnswerDelay.withoutWorld(onTestFinished));
-    await lockDirectory(
-      fileSystem,
-      '/store',
-      identity({ pid: 7 }, () => true),
-    );
-    await expect(
-      lockDirectory(
-        fileSystem,
-        '/store',
-        identity({ pid: 8 }, () => true),
-      ),
-    ).rejects.toMatchObject({
-      code: 'STORE_IN_USE',
-      message: expect.stringContaining('process 7'),
-    });
-    const release = await lockDirectory(
-      fileSystem,
-      '/store',
-      identity({ pid: 9 }, () => false),
-    );
-    expect(await fileSystem.list('/store')).toEqual([expect.stringMatching(/^lock\.boot-1\.9\.10\.\d+$/)]);
+  it("holds against a process that can't see its holder, as in another container", async () => {
+    const disk = new SimulatedDisk();
+    const release = await lockDirectory(filesOf(disk), '/store', identity(7, 'dead'));
+    await expect(lockDirectory(filesOf(disk), '/store', identity(8, 'dead'))).rejects.toMatchObject(inUse);
+    expect(disk.names()).toEqual(['lock.boot-1.7.10.0']);
     await release();
+    expect(disk.names()).toEqual([]);
+    await lockDirectory(filesOf(disk), '/store', identity(7, 'dead'));
     await release();
-    expect(await fileSystem.list('/store')).toEqual([]);
+    expect(disk.names()).toEqual(['lock.boot-1.7.10.0']);
   });
 
-  it('can be retaken only by the process that released it while its disk was unwritable', async () => {
-    const fileSystem = delayFiles(new SimulatedDisk().fileSystem(), AnswerDelay.withoutWorld(onTestFinished));
-    const self = identity({ pid: 7 }, () => true);
-    const release = await lockDirectory(fileSystem, '/store', self);
-    await expect(lockDirectory(fileSystem, '/store', self)).rejects.toMatchObject({ code: 'STORE_IN_USE' });
-    const readOnly = {
-      ...fileSystem,
-      remove: () => Promise.reject(Object.assign(new Error('EROFS'), { code: 'EROFS' })),
-    };
-    const other = await lockDirectory(readOnly, '/other', self);
-    await expect(other()).rejects.toThrow('EROFS');
+  it("is free after a crash, although another program has the holder's id", async () => {
+    const disk = new SimulatedDisk();
+    await lockDirectory(filesOf(disk), '/store', identity(7, 'alive'));
+    disk.crash({ lose: 'nothing' });
+    await lockDirectory(filesOf(disk), '/store', identity(8, 'alive'));
+    expect(disk.names()).toEqual(['lock.boot-1.8.10.0']);
+  });
+
+  it('honors the file of a process that takes no kernel lock, until that has ended', async () => {
+    const disk = new SimulatedDisk();
+    await (await disk.fileSystem().open('/store/lock.boot-1.7.10.1', 'create')).close();
+    await expect(lockDirectory(filesOf(disk), '/store', identity(8, 'alive'))).rejects.toThrow('process 7');
+    await lockDirectory(filesOf(disk), '/store', identity(8, 'dead'));
+    expect(disk.names()).toEqual(['lock.boot-1.8.10.0']);
+  });
+
+  it('is released although the disk has become read-only', async () => {
+    const disk = new SimulatedDisk();
+    const remove = () => Promise.reject(Object.assign(new Error('EROFS'), { code: 'EROFS' }));
+    const release = await lockDirectory({ ...filesOf(disk), remove }, '/store', identity(7, 'alive'));
+    await expect(release()).rejects.toThrow('EROFS');
+    await lockDirectory(filesOf(disk), '/store', identity(7, 'alive'));
+  });
+
+  it('relies on process ids if the file system has no locks', async () => {
+    const { lock: _, ...files } = filesOf(new SimulatedDisk());
+    const release = await lockDirectory(files, '/store', identity(7, 'alive'));
+    for (const pid of [7, 8])
+      await expect(lockDirectory(files, '/store', identity(pid, 'alive'))).rejects.toMatchObject(inUse);
     await release();
-    await lockDirectory(fileSystem, '/store', self);
-    // This process ignores the leftover of its released lock, but another process sees it as live.
-    await expect(
-      lockDirectory(
-        fileSystem,
-        '/other',
-        identity({ pid: 8 }, () => true),
-      ),
-    ).rejects.toMatchObject({
-      code: 'STORE_IN_USE',
-    });
-    await lockDirectory(fileSystem, '/other', self);
-    expect(await fileSystem.list('/other')).toHaveLength(1);
+    await lockDirectory(files, '/store', identity(8, 'alive'));
   });
 });

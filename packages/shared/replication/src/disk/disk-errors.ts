@@ -19,6 +19,6 @@ export function storeInUse(directory: string, holder: string): LicError {
   return new LicError(
     'STORE_IN_USE',
     `The log in ${directory} is in use by ${holder}. Stop that server, or give this server its own directory.`,
-    { details: { directory } },
+    { details: { directory, holder } },
   );
 }

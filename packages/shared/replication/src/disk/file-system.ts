@@ -18,6 +18,9 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorCode, errorMessage, type FileSystem, type OpenFile, type OpenMode, type Runtime } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
+import { lockHolder, tryLockFile } from '@lic/runtime/internal/file-lock';
 import { DiskError, FileInDoubt } from './disk-errors.ts';
 
 const flags: Record<OpenMode, string> = { read: 'r', update: 'r+', replace: 'w+', create: 'wx+' };
@@ -43,6 +46,8 @@ const inThreadsForMs = 10_000;
 const blockingSyncMsMax = 5;
 /** Weight of the newest sync in the moving average. */
 const averageWeight = 1 / 16;
+/** On Windows, a file also looks locked while a virus scanner has it open. So a lock is tried for two seconds. */
+const windowsLockRetries = { count: 20, backoffMs: 100 } as const;
 
 /**
  * Node's file system. Calls that may wait for the disk are asynchronous, since a synchronous one would delay
@@ -51,7 +56,7 @@ const averageWeight = 1 / 16;
 export function nodeFileSystem(
   clock?: Pick<Runtime, 'monotonic'>,
   platform: NodeJS.Platform = process.platform,
-): FileSystem {
+): FileSystem & Required<Pick<FileSystem, 'lock'>> {
   const change = async <Value>(start: Parameters<typeof call<Value>>[0]): Promise<Value> => {
     try {
       return await call(start);
@@ -85,6 +90,14 @@ export function nodeFileSystem(
     async freeBytes(directory) {
       const disk = await call<StatsFs>((done) => statfs(directory, done)).catch(() => undefined);
       return disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
+    },
+    async lock(path) {
+      for (let retries = platform === 'win32' ? windowsLockRetries.count : 0; ; retries--) {
+        const lock = tryLockFile(path);
+        if (lock !== undefined) return lock;
+        if (retries === 0) return { holder: lockHolder(path) };
+        await sleep(runtime, windowsLockRetries.backoffMs);
+      }
     },
     async syncFolder(path) {
       // Windows refuses to sync directories: its file systems journal them.

@@ -1,5 +1,6 @@
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { errorCode } from '@lic/interfaces';
 import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
 
@@ -38,10 +39,10 @@ export async function currentProcess(table: ProcessTable = processTable): Promis
       const running = runningProcess(other.pid, table);
       if (running === undefined) return false;
       if (startTicks !== undefined) return running.startTicks === other.startedAt;
-      // After a reboot, another program may have the same process id. If its start time is unknown, it counts as the
-      // owner.
+      // After a reboot, another program may have the same process id. Windows hides the start time of a system
+      // process, but not its program.
       const found = other.startedAt === '0' ? undefined : await toolStart(table, other.pid);
-      return found === undefined || found === other.startedAt;
+      return found === undefined ? mayBeLic(table, other.pid) : found === other.startedAt;
     },
   };
 }
@@ -54,6 +55,14 @@ async function toolStart(table: ProcessTable, pid: number): Promise<string | und
   }
   const started = Date.parse(`${(await table.run('ps', ['-o', 'lstart=', '-p', `${pid}`]))?.trim()} UTC`);
   return Number.isNaN(started) ? undefined : `${started}`;
+}
+
+/** False only if Windows names the program of a process, and that is not one that runs lic. */
+async function mayBeLic(table: ProcessTable, pid: number): Promise<boolean> {
+  if (table.platform !== 'win32') return true;
+  const list = await table.run('tasklist.exe', ['/fo', 'csv', '/nh']);
+  const program = new RegExp(`^"([^"]+)","${pid}"`, 'm').exec(list ?? '')?.[1]?.toLowerCase();
+  return program === undefined || ['lic.exe', 'node.exe', basename(process.execPath).toLowerCase()].includes(program);
 }
 
 function digitsOf(text: string | undefined): string | undefined {

@@ -42,6 +42,8 @@ export class SimulatedDisk {
   /** The number of the current process. Calls of earlier, dead ones never settle. */
   #life = 1;
   #descriptors = 0;
+  /** The process that has locked each path. The lock of a dead process is free. */
+  readonly #locks = new Map<string, { readonly life: number }>();
   /** Calls in progress that change the log, a snapshot or the owner's record. */
   #changing = 0;
   #stall: Promise<void> | undefined;
@@ -55,6 +57,7 @@ export class SimulatedDisk {
   /** Returns the file system for the current process. */
   fileSystem(timing: DiskTiming = {}): FileSystem {
     const perform = this.#performer(timing);
+    const life = this.#life;
     return {
       makeFolder: () => Promise.resolve(),
       list: (directory) => perform('list', directory, {}, () => this.#namesIn(directory)),
@@ -79,6 +82,7 @@ export class SimulatedDisk {
           this.#change((entries) => entries.delete(path));
         }),
       freeBytes: () => Promise.resolve(this.isFull ? Math.max(0, this.capacityBytes - this.usedBytes) : undefined),
+      lock: (path) => (life === this.#life ? Promise.resolve(this.#lock(path)) : never()),
       syncFolder: (path) => {
         const through = this.#changesMade;
         return perform('syncFolder', path, { isChange: this.#changes.length > 0 }, () => {
@@ -237,6 +241,13 @@ export class SimulatedDisk {
   /** The paths that a bare file name can mean. */
   #ownPaths(): string[] {
     return [...this.#entries.keys()].filter((path) => !copyPattern.test(path));
+  }
+
+  #lock(path: string): { release(): void } | { readonly holder: string } {
+    const lock = { life: this.#life };
+    if (this.#locks.get(path)?.life === lock.life) return { holder: `process ${lock.life}` };
+    this.#locks.set(path, lock);
+    return { release: () => void (this.#locks.get(path) === lock && this.#locks.delete(path)) };
   }
 
   /** The files and directories in a directory. A directory exists as long as it holds a file. */

@@ -1,7 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { errorMessage, type FileSystem, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { currentProcess, lockDirectory, nodeFileSystem } from '@lic/replication/internal';
+import { lockDirectory, nodeFileSystem } from '@lic/replication/internal';
 import { assertLive } from './copy/storage-place.ts';
 import { logInUse } from './customer-log.ts';
 import { FileLog } from './directory/file-log.ts';
@@ -44,10 +44,10 @@ export async function openDirectoryStorage(path: string, options: DirectoryStora
 
 async function lock({ fileSystem, root }: DirectoryParts): Promise<() => Promise<void>> {
   try {
-    return await lockDirectory(fileSystem, root, await currentProcess());
+    return await lockDirectory(fileSystem, root);
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
-    const message = `Another hosting process is using ${root}. Stop that process, or give this process its own directory.`;
+    const message = `Another hosting process is using ${root} (${cause.details['holder']}). Stop that process, or give this process its own directory.`;
     throw new LicError('STORE_IN_USE', message, { cause, details: { directory: root } });
   }
 }

@@ -10,18 +10,18 @@ import { catalogName, isDocumentName } from '../store/documents.ts';
 import { type StoredItem, targetNotEmpty } from '../store/office-store.ts';
 import { ifMissing, type Location, moveDurably } from './durable-files.ts';
 import { isEntryFile, journalNamed, newOfficeFiles, workName } from './layout.ts';
-import { acquireLock } from './lock.ts';
+import { acquireLock, lockName } from './lock.ts';
 
 const incomingName = `${workName}/incoming`;
 
 /** What a directory may have and still count as empty. The next copy removes what an interrupted one has left. */
-const harmless = new Set(['.git', 'lost+found', workName, `${workName}/locks`, incomingName]);
+const harmless = new Set(['.git', 'lost+found', workName, lockName, `${workName}/locks`, incomingName]);
 
 /** Makes an empty directory an office. The files are staged and synced together, and the catalog arrives last. */
 export async function importDirectory({ path, runtime }: Location, items: AsyncIterable<StoredItem>): Promise<void> {
   // The first check comes before the lock, which the caller holds already if this is the source under another name.
   await assertEmpty(path);
-  const lock = await acquireLock(join(path, workName, 'locks'), runtime);
+  const lock = await acquireLock({ path, runtime });
   const incoming = join(path, incomingName);
   try {
     await assertEmpty(path);

@@ -1,105 +1,61 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
-import { hostname } from 'node:os';
-import { join } from 'node:path';
-import { sha256Hex } from '@lic/core';
-import { LicError, type Runtime } from '@lic/interfaces';
-import { retryWhileBusy } from '@lic/interfaces/internal';
+import { mkdir } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { LicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
-import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
-import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
+import { lockHolder, tryLockFile } from '@lic/runtime/internal/file-lock';
+import { lockWaitMs } from '../store/office-store.ts';
+import type { Location } from './durable-files.ts';
+import { workName } from './layout.ts';
+import { tryPidLock } from './pid-locks.ts';
 
-const unknownBirth = 'unknown';
+/** The file that the kernel's lock is on, relative to the office. Git ignores its directory. */
+export const lockName = `${workName}/office.lock`;
 
 /** The exclusive right to change an office directory. */
 export interface Lock {
-  /** Throws `OFFICE_BUSY` if another process has removed this lock as abandoned. */
+  /** Throws `OFFICE_BUSY` if a file of this lock was removed. */
   assertHeld(): void;
   release(): Promise<void>;
 }
 
 /**
- * Waits for the lock. Each contender creates a file with a unique name before it looks at those of others, so of two
- * that start at once at least one sees the other, and backs off. A file is removed once its process is
- * dead, or after {@link lockAbandonedMs}.
+ * Waits for the lock.
  *
- * @throws `OFFICE_BUSY` after {@link lockWaitMs}.
+ * @throws `OFFICE_BUSY` after {@link lockWaitMs}, and `LOCK_UNAVAILABLE`.
  */
-export async function acquireLock(directory: string, runtime: Runtime): Promise<Lock> {
-  await mkdir(directory, { recursive: true });
-  const host = sha256Hex(hostname()).slice(0, 12);
+export async function acquireLock(office: Location): Promise<Lock> {
+  const { runtime } = office;
   const deadlineMs = runtime.monotonic() + lockWaitMs;
   for (let attempt = 1; ; attempt++) {
-    const random = Buffer.from(runtime.random(8));
-    const own = `${host}.${process.pid}.${random.toString('hex')}.${birthOf(process.pid)}`;
-    const path = join(directory, own);
-    await writeFile(path, '', { flag: 'wx' });
-    const holder = await otherHolder(directory, own);
-    const release = (): Promise<void> =>
-      retryWhileBusy(path, () => rm(path, { force: true }), { runtime, platform: process.platform });
-    if (holder === undefined) return { release, assertHeld: () => assertExists(path) };
-    await release();
-    if (runtime.monotonic() >= deadlineMs)
-      throw new LicError(
-        'OFFICE_BUSY',
-        `The office directory is locked by another command. Try again, or remove the lock file ${join(directory, holder)} if no other command is running.`,
-      );
-    const backoffMs = 5 + (random.readUInt8() / 255) * Math.min(20 * attempt, 500);
-    await sleep(runtime, backoffMs);
+    const outcome = await tryLock(office);
+    if (!('refusal' in outcome)) return outcome;
+    if (runtime.monotonic() >= deadlineMs) throw new LicError('OFFICE_BUSY', outcome.refusal);
+    const share = Buffer.from(runtime.random(1)).readUInt8() / 255;
+    await sleep(runtime, 5 + share * Math.min(20 * attempt, 500));
   }
 }
 
-function assertExists(path: string): void {
-  if (!existsSync(path))
-    throw new LicError(
-      'OFFICE_BUSY',
-      'This command took too long and lost its lock on the office. Nothing was changed. Try again.',
-    );
-}
-
-/** The name of another live lock file, if there is one. */
-async function otherHolder(directory: string, own: string): Promise<string | undefined> {
-  // Ages are differences of file times, so the clocks of machines that share the directory need not agree.
-  const nowMs = (await stat(join(directory, own))).mtimeMs;
-  for (const name of await readdir(directory)) {
-    if (name === own) continue;
-    const path = join(directory, name);
-    const file = await stat(path).catch(() => undefined);
-    if (file === undefined) continue;
-    const [host, pid, , birth] = name.split('.');
-    const isDead = own.startsWith(`${host}.`) && !isRunning(Number(pid), birth);
-    if (!isDead && nowMs - file.mtimeMs < lockAbandonedMs) return name;
-    await rm(path, { force: true });
+async function tryLock(office: Location): Promise<Lock | { readonly refusal: string }> {
+  const path = join(office.path, lockName);
+  await mkdir(dirname(path), { recursive: true });
+  const lock = tryLockFile(path);
+  if (lock === undefined)
+    return { refusal: `The office directory is locked by ${lockHolder(path)}. Try again when it has finished.` };
+  const pidLock = await tryPidLock(office).catch((error: unknown) => {
+    lock.release();
+    throw error;
+  });
+  if (typeof pidLock === 'string') {
+    lock.release();
+    return {
+      refusal: `The office directory is locked by another command. Try again, or remove the lock file ${pidLock} if no other command is running.`,
+    };
   }
-  return undefined;
-}
-
-const system: ProcessCalls = {
-  platform: process.platform,
-  readText(path) {
-    try {
-      return readFileSync(path, 'utf8');
-    } catch {
-      // Clerks are different users, and `/proc` may hide their processes from each other.
-      return undefined;
-    }
-  },
-  kill: (pid, signal) => process.kill(pid, signal),
-};
-
-/**
- * Returns a stamp that tells a process from a later one with its id, even after a reboot. Only Linux says when a
- * process has started. Undefined if the process has ended.
- */
-export function birthOf(pid: number): string | undefined {
-  const running = runningProcess(pid, system);
-  if (running === undefined) return undefined;
-  const bootId = system.readText('/proc/sys/kernel/random/boot_id')?.slice(0, 8);
-  return bootId === undefined || running.startTicks === undefined ? unknownBirth : `${bootId}-${running.startTicks}`;
-}
-
-/** Whether the process with this id and {@link birthOf} still runs. */
-export function isRunning(pid: number, birth = unknownBirth): boolean {
-  const found = birthOf(pid);
-  return found !== undefined && (found === birth || [found, birth].includes(unknownBirth));
+  return {
+    assertHeld() {
+      if (lock.isHeld() && pidLock.isHeld()) return;
+      throw new LicError('OFFICE_BUSY', 'This command lost its lock on the office. Nothing was changed. Try again.');
+    },
+    release: () => pidLock.release().finally(() => lock.release()),
+  };
 }

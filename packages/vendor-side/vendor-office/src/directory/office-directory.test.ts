@@ -1,4 +1,5 @@
-import { appendFileSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { runtime } from '@lic/runtime';
 import { expect, it } from 'vitest';
 import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
@@ -46,20 +47,66 @@ it('orders at the same time each start from the one before, and store no private
   expect(all).not.toContain(vendorKey.privateKeyPem.split('\n')[1]);
 });
 
-it('waits for the lock of another machine until it is abandoned, and its holder then records nothing', async () => {
-  await using sample = await SampleOffice.make();
-  const locks = sample.directory.at('.lic/locks');
+/** An office whose lock is tried once. */
+function impatientAt(path: string) {
   let monotonicMs = 0;
-  const impatient = { ...runtime, monotonic: () => (monotonicMs += lockWaitMs) };
-  const slow = await acquireLock(locks, runtime);
-  writeFileSync(`${locks}/elsewhere.1.0`, '');
-  for (const name of readdirSync(locks)) {
-    await expect(acquireLock(locks, impatient)).rejects.toMatchObject({ code: 'OFFICE_BUSY' });
-    const then = new Date(runtime.now() - lockAbandonedMs - 5000);
-    utimesSync(`${locks}/${name}`, then, then);
-  }
-  await acquireLock(locks, impatient);
-  expect(() => slow.assertHeld()).toThrow('lost its lock');
+  return { path, runtime: { ...runtime, monotonic: () => (monotonicMs += lockWaitMs) } };
+}
+
+function abandon(locks: string): void {
+  const then = new Date(runtime.now() - lockAbandonedMs - 5000);
+  for (const name of readdirSync(locks)) utimesSync(`${locks}/${name}`, then, then);
+}
+
+it('never takes the lock from a slow holder, and names it', async () => {
+  await using sample = await SampleOffice.make();
+  const office = impatientAt(sample.directory.path);
+  const slow = await acquireLock(office);
+  abandon(sample.directory.at('.lic/locks'));
+  await expect(acquireLock(office)).rejects.toThrow(`locked by process ${process.pid} on ${hostname()}`);
+  slow.assertHeld();
+  await slow.release();
+  await (await acquireLock(office)).release();
+});
+
+it.for(['office.lock', 'locks'])('a holder records nothing once .lic/%s was removed', async (name) => {
+  await using sample = await SampleOffice.make();
+  const lock = await acquireLock(impatientAt(sample.directory.path));
+  rmSync(sample.directory.at(`.lic/${name}`), { recursive: true });
+  expect(() => lock.assertHeld()).toThrow('lost its lock');
+  await lock.release();
+});
+
+it.for(['elsewhere.1.0', 'elsewhere.1.0.unknown.kernel'])(
+  "waits for another machine's lock file %s until it is abandoned",
+  async (name) => {
+    await using sample = await SampleOffice.make();
+    const office = impatientAt(sample.directory.path);
+    const locks = sample.directory.at('.lic/locks');
+    await (await acquireLock(office)).release();
+    writeFileSync(`${locks}/${name}`, '');
+    await expect(acquireLock(office)).rejects.toMatchObject({ code: 'OFFICE_BUSY' });
+    abandon(locks);
+    await (await acquireLock(office)).release();
+  },
+);
+
+it('ignores the files of a dead holder whose process id belongs to another program now', async () => {
+  await using sample = await SampleOffice.make();
+  const office = impatientAt(sample.directory.path);
+  const locks = sample.directory.at('.lic/locks');
+  const lock = await acquireLock(office);
+  const [name] = readdirSync(locks);
+  await lock.release();
+  writeFileSync(`${locks}/${name}`, '');
+  await (await acquireLock(office)).release();
+
+  const stop = await sample.office.directory.serve();
+  const pidFile = readFileSync(sample.directory.at('.lic/service.pid'));
+  await stop();
+  writeFileSync(sample.directory.at('.lic/service.pid'), pidFile);
+  expect(sample.office.directory.isServed()).toBe(false);
+  await (await sample.office.directory.serve())();
 });
 
 it('reads a journal as git leaves it, and names a damaged line', async () => {

@@ -31,7 +31,7 @@ import { assertOfficePath } from './local-path.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
 import { MovedLine } from './moved-line.ts';
-import { ServiceLock, servingProcess } from './service-lock.ts';
+import { hasService, ServiceLock } from './service-lock.ts';
 
 /** The locks that the running code holds, by the absolute path of their office. A released lock is removed. */
 const heldLocks = new AsyncLocalStorage<Map<string, Lock>>();
@@ -169,11 +169,18 @@ export class OfficeDirectory extends OfficeStore {
     return join(this.path, document);
   }
 
-  /** A directory allows one service. It can't see one on another machine, or in another container. */
+  /** A directory allows one service. */
   async serve(): Promise<() => Promise<void>> {
     this.assertExists();
     const service = new ServiceLock(this);
-    await this.#locked(() => service.take()).catch(unlessDiskFull);
+    try {
+      await this.#locked(() => service.take()).catch(unlessDiskFull);
+      // A full disk refuses the office's lock, but a second service must still be noticed.
+      await service.take().catch(unlessDiskFull);
+    } catch (error) {
+      await service.release();
+      throw error;
+    }
     this.#service = service;
     return () => {
       if (this.#service === service) this.#service = undefined;
@@ -202,11 +209,11 @@ export class OfficeDirectory extends OfficeStore {
 
   /** A directory without a service may be a clerk's clone, whose changes reach the service later. */
   isServed(): boolean {
-    return servingProcess(this) !== undefined;
+    return this.#service !== undefined || hasService(this);
   }
 
   override mayBeClone(): boolean {
-    return !this.isServed() && isInGit(this.path);
+    return isInGit(this.path) && !this.isServed();
   }
 
   /** Gives each customer a journal, and returns whether anything was left to do. Throws as {@link change} does. */
@@ -263,7 +270,7 @@ export class OfficeDirectory extends OfficeStore {
   }
 
   async #withLock<Result>(work: (lock: Lock) => Promise<Result>): Promise<Result> {
-    const lock = await acquireLock(join(this.path, workName, 'locks'), this.runtime);
+    const lock = await acquireLock(this);
     const held = new Map(heldLocks.getStore()).set(resolve(this.path), lock);
     try {
       // A move may have closed the office while this change waited.

@@ -26,7 +26,7 @@ describe.skipIf(process.platform !== 'linux')('a process that was killed but not
     await expect(directory.serve()).rejects.toThrow(`Process ${service.pid} is already serving this office`);
     await service.kill();
     await directory.serve();
-    expect(readFileSync(path, 'utf8')).toBe(textOf(process.pid));
+    expect(readFileSync(path, 'utf8')).toBe(`${textOf(process.pid)}kernel\n`);
   });
 
   it.for([
@@ -35,12 +35,15 @@ describe.skipIf(process.platform !== 'linux')('a process that was killed but not
   ] as const)('%s', async ([, host, expected]) => {
     await using sample = await SampleOffice.make();
     await using clerk = await unreapedProcess();
-    const locks = sample.directory.at('locks');
-    mkdirSync(locks);
+    const locks = sample.directory.at('.lic/locks');
+    mkdirSync(locks, { recursive: true });
     writeFileSync(`${locks}/${sha256Hex(host).slice(0, 12)}.${clerk.pid}.00.${releasedBirthOf(clerk.pid)}`, '');
     let monotonicMs = 0;
     const attempt = (): Promise<string> =>
-      acquireLock(locks, { ...runtime, monotonic: () => (monotonicMs += lockWaitMs) }).then(
+      acquireLock({
+        path: sample.directory.path,
+        runtime: { ...runtime, monotonic: () => (monotonicMs += lockWaitMs) },
+      }).then(
         () => 'acquired',
         ({ code }) => code,
       );

@@ -7,6 +7,7 @@ import { describeOpeningTimes } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '../../../config/server-config.ts';
+import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { movingDirectory } from '../../../daemon/unfinished-move.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
 import { plain, print } from '../../../output/print.ts';
@@ -64,6 +65,7 @@ export class HostedBackup {
     const config = await readServerConfig(path);
     const backup = await readBackup(this.#file);
     const plan = await planRestore(backup, config);
+    using _lock = await lockDataDirectory(config.data);
     await fillDataDirectory(config.data, { file: this.#file, backup, plan });
     const kept = join(dirname(path), 'hosted-seats.backup.gz');
     await rename(this.#file, kept);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '../../../config/server-config.ts';
-import { makeDirectory } from '../../../files/make-directory.ts';
+import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { plain, print } from '../../../output/print.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { consequencesOf } from '../../backup/consequences.ts';
@@ -45,7 +45,7 @@ export class GivenBackup implements AsyncDisposable {
   async restore(path: string): Promise<void> {
     const config = await readServerConfig(path);
     const file = restoringPath(config.data);
-    await makeDirectory(config.data);
+    using _lock = await lockDataDirectory(config.data);
     await writeFile(file, this.#chunks(), { mode: 0o600 });
     const backup = await readBackup(file);
     const plan = await planRestore(backup, config);

@@ -10,6 +10,7 @@ import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
 import { logDirectory, usageDirectory } from '../../../config/data-paths.ts';
 import { readServerConfig } from '../../../config/server-config.ts';
+import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
 import { readText } from '../../../files/read-file.ts';
@@ -90,6 +91,7 @@ async function readInstance(data: string): Promise<StoredInstance | undefined> {
 /** Moves the log and the usage record of a stopped server into `former-TIME` in its data directory. */
 export async function moveDataAside(path: string): Promise<void> {
   const { data } = await readServerConfig(path);
+  using _lock = await lockDataDirectory(data);
   const aside = join(data, `former-${runtime.now().toFixed(0)}`);
   const parts = [logDirectory(data), usageDirectory(data), restoringPath(data)];
   for (const part of parts.filter((one) => existsSync(one))) {

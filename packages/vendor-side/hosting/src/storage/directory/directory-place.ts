@@ -1,7 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type FileSystem, isLicError, LicError, type Runtime } from '@lic/interfaces';
-import { currentProcess, lockDirectory, nodeFileSystem, writeFully } from '@lic/replication/internal';
+import { lockDirectory, nodeFileSystem, writeFully } from '@lic/replication/internal';
 import type { LockedPlace, PlaceState, ReadPlace, StoragePlace, StoredItem } from '../copy/storage-place.ts';
 import { checkedName } from '../names.ts';
 import { writeLog } from './file-log.ts';
@@ -57,12 +57,12 @@ async function assertNotForeign(root: string): Promise<void> {
 
 async function lock(fileSystem: FileSystem, root: string): Promise<() => Promise<void>> {
   try {
-    return await lockDirectory(fileSystem, root, await currentProcess());
+    return await lockDirectory(fileSystem, root);
   } catch (cause) {
     if (!isLicError(cause, 'STORE_IN_USE')) throw cause;
     throw new LicError(
       'STORE_IN_USE',
-      `A hosting process or another copy operation is using ${root}. Stop that process first.`,
+      `A hosting process or another copy operation is using ${root} (${cause.details['holder']}). Stop that process first.`,
       {
         cause,
       },
