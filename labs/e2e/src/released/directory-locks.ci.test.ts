@@ -1,7 +1,7 @@
 // Real processes that want one data directory: in other containers, after a crash, and of the previous release.
-import { spawnSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { spawnSync } from '@lic/support/children';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
