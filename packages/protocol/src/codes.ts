@@ -53,7 +53,7 @@ export const errorCodes = {
   FORM_NOT_POSSIBLE: { retryable: true },
   /** There is a quorum, or another server can restore it. */
   RECOVER_NOT_NEEDED: { retryable: false },
-  /** This server has no data to continue from. */
+  /** This server has no data to continue from, or another server is stalled. */
   RECOVER_NOT_POSSIBLE: { retryable: false },
   /** The server has too many connections and closes this one. */
   TOO_MANY_CONNECTIONS: { retryable: true },

@@ -4,6 +4,7 @@ import { decodeServerMessage } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { lic, type Printed } from '@lic/server/src/testing/printed.ts';
 import { type Cluster, type ClusterServer, vendor } from '@lic/simulator';
+import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tcp } from '@lic/transport-tcp';
 import { expect } from 'vitest';
@@ -22,7 +23,9 @@ const answerMsMax = 15_000;
 export class ClusterTerminal implements Terminal, AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #network: Transport;
-  readonly #listeners: Listener[] = [];
+  readonly #listeners = new Map<ClusterServer, Listener>();
+  /** The first of some ports that refuse connections. They stand for stopped servers: an open port means running. */
+  #closedPort = 0;
   readonly #awaitingAnswer = new Set<Connection>();
   #passingTime: Promise<unknown> = Promise.resolve();
   #secret: string;
@@ -53,10 +56,11 @@ export class ClusterTerminal implements Terminal, AsyncDisposable {
   ): Promise<ClusterTerminal> {
     const terminal = new ClusterTerminal(cluster, server.adminToken);
     const transport = tcp()({ runtime, logger: silentLogger });
-    for (const { address } of known) {
-      const onConnection = (connection: Connection): void => terminal.#forward(connection, address);
-      terminal.#listeners.push(await transport.listen('tcp://127.0.0.1:0', { onConnection }));
+    for (const one of known) {
+      const onConnection = (connection: Connection): void => terminal.#forward(connection, one.address);
+      terminal.#listeners.set(one, await transport.listen('tcp://127.0.0.1:0', { onConnection }));
     }
+    terminal.#closedPort = await freeBasePort();
     return terminal;
   }
 
@@ -64,7 +68,9 @@ export class ClusterTerminal implements Terminal, AsyncDisposable {
     const before = process.env;
     process.env = {
       ...before,
-      LIC_SERVERS: this.#listeners.map(({ address }) => address).join(),
+      LIC_SERVERS: [...this.#listeners]
+        .map(([server, { address }], at) => (server.isUp ? address : `tcp://127.0.0.1:${this.#closedPort + at}`))
+        .join(),
       LIC_VENDOR_KEY: vendor.publicKey,
       LIC_ADMIN_TOKEN: this.#secret,
     };
@@ -91,7 +97,7 @@ export class ClusterTerminal implements Terminal, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#listeners.map((listener) => listener.close()));
+    await Promise.all([...this.#listeners.values()].map((listener) => listener.close()));
   }
 
   #forward(outer: Connection, address: string): void {

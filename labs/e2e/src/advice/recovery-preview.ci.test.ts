@@ -76,6 +76,10 @@ it('says that the silent servers still run, if only the line to them is cut', as
   await cluster.run(5_000);
   const { stderr } = await terminal.lic('recover', 'secondary-2');
   expect(stderr).toContain('Still running: primary and secondary-1 responded to this command');
+  expect(await terminal.lic('recover', 'secondary-2', '--yes')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("running and have data, but secondary-2 can't reach them: primary, secondary-1"),
+  });
 });
 
 it('does not tell anybody to stop a server while there is a quorum', async () => {

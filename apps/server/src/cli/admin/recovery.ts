@@ -7,6 +7,7 @@ import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../..
 import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administer, administering, printAnswer } from './admin.ts';
+import { checkStopped } from './check-stopped.ts';
 import { printNextSteps } from './next-steps.ts';
 import {
   previewOtherGone,
@@ -39,11 +40,23 @@ export async function repair(server: string | undefined, options: RepairOptions)
 /** `lic form`. */
 export function form(options: AdminOptions): Promise<number> {
   return administering(options, async (ask) => {
+    await checkFormable(await askServers(options));
     const answer = await ask({ verb: 'form' });
     const { absent } = verbResults.form.parse(answer.result);
     const founder = serverStates(await askServers(options)).find(({ name }) => !absent.includes(name));
     return printWithWarning(answer, { silent: absent, founder: founder?.name ?? 'SERVER' }, options);
   });
+}
+
+/** Checks the servers that a forming server can't reach. If none is forming, the request itself is refused. */
+async function checkFormable(answers: readonly StatusAnswer[]): Promise<void> {
+  for (const answer of answers) {
+    if (!('report' in answer)) continue;
+    const { servers } = answer.report;
+    const founder = servers.find(({ name, state }) => name === answer.from?.name && state === 'forming')?.name;
+    const silent = servers.filter(({ state }) => state === 'unreachable').map(({ name }) => name);
+    if (founder !== undefined) return checkStopped('FORM_NOT_POSSIBLE', { founder, silent }, answers);
+  }
 }
 
 /** `lic recover [SERVER]`: without `--yes` it only prints the consequences. */
@@ -66,8 +79,10 @@ export async function recover(server: string | undefined, options: RecoverOption
   const target = server ?? serverToRecover(answers);
   const survey = await surveyServer(target, answers, options);
   if (yes !== true) return notConfirmed({ server: target, ...previewRecovery(survey) }, options);
-  const run = async (ask: Ask): Promise<number> =>
-    printWithWarning(await ask({ verb: 'recover', server: target }), silentServersOf(survey), options);
+  const run = async (ask: Ask): Promise<number> => {
+    await checkStopped('RECOVER_NOT_POSSIBLE', silentServersOf(survey), answers);
+    return printWithWarning(await ask({ verb: 'recover', server: target }), silentServersOf(survey), options);
+  };
   return administering(options, run, await targetFirst(target, options));
 }
 

@@ -8,9 +8,7 @@ import type { ServerConfig } from '../../config/server-config.ts';
 import { licenseFiles } from '../../daemon/license-file.ts';
 import { nearestExisting } from '../../files/nearest-existing.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
-import { connect } from '../../remote/requests.ts';
-import { transportsWith } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
+import { probeWelcome, stalledText } from '../../remote/probe.ts';
 import { services } from '../../system/services/this-system.ts';
 import type { Backup } from './read-backup.ts';
 
@@ -51,7 +49,7 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
   const plan = newerOf(inBackup, inFile);
   const limit = needsSharedLog(plan.license.license);
   if (limit !== null) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
-  const silent = await checkAllGone(plan, config, vendorKey);
+  const silent = await checkAllGone(plan, config);
   return { ...plan, silent: silent.filter((name) => name !== plan.name) };
 }
 
@@ -82,27 +80,24 @@ async function checkOwner(data: string): Promise<void> {
  * A server that still belongs to a triad has newer data than the backup, and would grant the same seats. Returns the
  * names of the servers that did not answer.
  */
-async function checkAllGone(
-  { license }: RestorePlan,
-  config: ServerConfig,
-  vendorKey: readonly string[],
-): Promise<readonly string[]> {
-  const asked = configuredServers(config, license.license).map(async ({ name, rank, addresses: [address = ''] }) => {
-    const access = { vendorKey, transports: transportsWith() };
-    const connection = await connect({ address, name, rank, token: undefined }, access).catch((error: unknown) => {
-      if (isServerTooOld(error)) throw error;
-    });
-    connection?.close();
-    return { name, welcome: connection?.welcome };
-  });
-  const answers = await Promise.all(asked);
-  const running = answers.flatMap(({ name, welcome }) =>
-    welcome === undefined || welcome.instance === null ? [] : [name],
+async function checkAllGone({ license }: RestorePlan, config: ServerConfig): Promise<readonly string[]> {
+  const servers = await Promise.all(
+    configuredServers(config, license.license).map(async ({ name, addresses }) => ({
+      name,
+      answers: await Promise.all(addresses.map(probeWelcome)),
+    })),
   );
+  const running = servers
+    .filter(({ answers }) => answers.some((answer) => typeof answer === 'object' && answer.instance !== null))
+    .map(({ name }) => name);
   if (running.length > 0)
     throw notPossible(
       `These servers are running and have data: ${running.join(', ')}. If two servers have data, they resync an empty one automatically. If only one does, run \`lic recover\` on it. ` +
         'To restore the backup anyway, stop the running servers and move their data directories aside.',
     );
-  return answers.flatMap(({ name, welcome }) => (welcome === undefined ? [name] : []));
+  const stalled = servers
+    .filter(({ answers }) => answers.includes('stalled') && answers.every((answer) => typeof answer === 'string'))
+    .map(({ name }) => name);
+  if (stalled.length > 0) throw notPossible(stalledText(stalled));
+  return servers.filter(({ answers }) => answers.every((answer) => answer === 'silent')).map(({ name }) => name);
 }

@@ -4,7 +4,7 @@ import { noticeLine } from '@lic/protocol/internal';
 import { hostIn, portIn } from '../../config/address.ts';
 import { membersIn } from '../../config/site-members.ts';
 import { plain, printError } from '../../output/print.ts';
-import { acceptsConnections } from '../setup/check-network.ts';
+import { acceptsConnections } from '../../remote/probe.ts';
 import { addressed } from './own-rank.ts';
 
 /** Says so, and returns false, if the configuration at `path` has other servers than the options of `lic setup`. */

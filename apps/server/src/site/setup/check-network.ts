@@ -1,14 +1,14 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
-import { createConnection, createServer } from 'node:net';
+import { createServer } from 'node:net';
 import type { License } from '@lic/core';
 import { errorCode, silentLogger } from '@lic/interfaces';
-import { fixedResolver } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { isLoopback, schemeOf } from '@lic/runtime/internal/addresses';
 import { hasHostAndPort, hasTransport, hostIn, isPlugInAddress, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
+import { acceptsConnections } from '../../remote/probe.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { plugIns } from '../../system/plug-ins.ts';
@@ -68,9 +68,6 @@ async function checkPlugInListening(address: string, key: string | undefined): P
   }
 }
 
-/** A firewall may drop the packets for a port that is not in use yet. */
-const probeTimeoutMs = 1_000;
-
 /**
  * Whether a program other than the server with the identity `key` has this address. On this machine the address is
  * bound for a moment; on another machine it is connected to.
@@ -83,18 +80,6 @@ export async function isTaken(address: string, key: string): Promise<boolean> {
     (error: unknown) => errorCode(error) === 'EADDRINUSE' || acceptsConnections(port, host),
   );
   return isInUse && !(await answersAt(address, key));
-}
-
-/** Whether a TCP connection from this machine is accepted. */
-export async function acceptsConnections(port: number, host: string): Promise<boolean> {
-  // The probe's time starts after the lookup.
-  const addresses = await lookup(host, { all: true }).catch(() => undefined);
-  if (addresses === undefined) return false;
-  const socket = createConnection({ port, host, lookup: fixedResolver(addresses), timeout: probeTimeoutMs });
-  return new Promise<boolean>((resolve) => {
-    socket.on('connect', () => resolve(true));
-    for (const failure of ['timeout', 'error']) socket.on(failure, () => resolve(false));
-  }).finally(() => socket.destroy());
 }
 
 /** Also tries without TLS, since the configuration may be about to switch to it. */

@@ -8,9 +8,8 @@ import { hasSharedLog } from '../../config/consensus-config.ts';
 import { parseServerConfig, readServerConfig, type ServerConfigFile } from '../../config/server-config.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
-import { readVendorKey } from '../../keys/key-files.ts';
-import { askStatus } from '../../remote/requests.ts';
-import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
+import { readIdentity } from '../../keys/key-files.ts';
+import { probeWelcome } from '../../remote/probe.ts';
 import { isServerTooOld } from '../../remote/server-release.ts';
 import { checkListening } from '../setup/check-network.ts';
 import type { TermsDraft } from './terms-draft.ts';
@@ -96,25 +95,27 @@ interface ServerDraft {
   readonly yaml: string;
 }
 
-/** Throws `ALREADY_RUNNING` if one of these servers answers: two triads would use the same ports and data. */
+/** Throws `ALREADY_RUNNING` if one of these servers runs: two triads would use the same ports and data. */
 export async function checkNotRunning(directory: string, servers: TermsDraft['servers']): Promise<void> {
   const paths = triadPaths(directory);
-  const configured: KnownServer[] = [];
-  for (const { name, rank } of servers) {
-    const configPath = paths.config(name);
-    if (!(await exists(configPath))) continue;
-    const { listen } = await readServerConfig(configPath);
-    configured.push({ address: listen[0] ?? '', name, rank, token: undefined });
-  }
-  if (configured.length === 0) return;
-  const vendorKey = await readVendorKey(paths.vendorPub);
-  const answers = await askStatus(configured, { vendorKey, transports: transportsWith() });
-  const running = answers.flatMap((answer) =>
-    'report' in answer || isServerTooOld(answer.error) ? [answer.server] : [],
-  );
-  if (running.length === 0) return;
-  const who = running.map(({ name, address }) => `${name} at ${address}`).join(', ');
+  const running = await Promise.all(servers.map(({ name }) => runningAt(name, paths.config(name))));
+  const who = running.filter((one) => one !== undefined).join(', ');
+  if (who === '') return;
   throw new LicError('ALREADY_RUNNING', `Servers from this directory are already running: ${who}. Stop them first.`);
+}
+
+/** Names a configured server if it runs. A server with another key at its address is left to the check of the ports. */
+async function runningAt(name: string, configPath: string): Promise<string | undefined> {
+  if (!(await exists(configPath))) return undefined;
+  const config = await readServerConfig(configPath);
+  const address = config.listen[0] ?? '';
+  const answer = await probeWelcome(address).catch((error: unknown) => {
+    if (!isServerTooOld(error)) throw error;
+    return 'stalled' as const;
+  });
+  if (answer === 'silent') return undefined;
+  const isOwn = answer === 'stalled' || answer.server.key === (await readIdentity(config.identity)).publicKey;
+  return isOwn ? `${name} at ${address}` : undefined;
 }
 
 /**

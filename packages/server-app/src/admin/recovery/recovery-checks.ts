@@ -123,6 +123,20 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
   );
 }
 
+/** Throws `code` while other servers are stalled: they may continue at any moment, and grant the same seats. */
+export function checkNoneStalled(
+  code: 'RECOVER_NOT_POSSIBLE' | 'FORM_NOT_POSSIBLE',
+  server: string,
+  stalled: readonly string[],
+): void {
+  if (stalled.length === 0) return;
+  throw new LicError(
+    code,
+    `These servers accept connections from ${server} but don't respond, so they may still grant seats: ${stalled.join(', ')}. Stop them, and any proxy in front of them, or wait until they respond.`,
+    { details: { server, stalled } },
+  );
+}
+
 function notPossible(server: string, why: string, details: object = {}): LicError {
   return new LicError('REPAIR_NOT_POSSIBLE', `${server} can't be repaired: ${why}`, {
     details: { server, ...details },

@@ -128,6 +128,7 @@ export class RecoveryService {
         name: nameOf(self),
         nameOf,
         others: () => this.#others(),
+        stalled: () => this.#stalled(),
         supersedeOthers: (own) => this.#supersedeOthers(own),
         stepsAfterRepair,
       });
@@ -166,6 +167,11 @@ export class RecoveryService {
       return givesWay === true ? [name] : [];
     });
     return (await Promise.all(answers)).flat();
+  }
+
+  #stalled(): readonly string[] {
+    const { roster, peers } = this.#parts;
+    return roster.servers.filter(({ id }) => peers.failureOf(id)?.reason === 'silent').map(({ name }) => name);
   }
 
   /** Throws `PEER_TOO_OLD`: such a server is running, and may be serving, so it must not count as lost. */

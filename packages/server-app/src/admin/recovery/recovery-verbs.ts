@@ -16,6 +16,8 @@ export interface AskedServer {
   nameOf(id: PeerId): string;
   /** The current states of the other servers. */
   others(): Promise<readonly OtherServer[]>;
+  /** The names of the other servers whose ports accept connections, although they don't answer. */
+  stalled(): readonly string[];
   /**
    * Tells the other servers that this one is recovered. Returns the names of those that discard their logs. Throws
    * `STORE_FULL` before any of them does, if one has no room for its copy.

@@ -4,6 +4,7 @@ import { sleep } from '@lic/runtime/internal/async';
 import { asideName } from '@lic/runtime/internal/files';
 import { lossLines, lossSentence } from '../../admin/recovery/log-loss-text.ts';
 import {
+  checkNoneStalled,
   checkRecovery,
   checkResync,
   isSupersededBy,
@@ -105,12 +106,13 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     }
   }
 
-  async recover({ name: server, others, supersedeOthers }: AskedServer): Promise<OutcomeOf<'recover'>> {
+  async recover({ name: server, others, stalled, supersedeOthers }: AskedServer): Promise<OutcomeOf<'recover'>> {
     const { restart, store, runtime, self, license } = this.#parts;
     const condition = this.#condition();
     const { damage } = condition;
     const peers = await others();
     checkRecovery(condition, server, peers);
+    checkNoneStalled('RECOVER_NOT_POSSIBLE', server, stalled());
     await this.#checkRoom('recovery', server);
     const loss = await this.#parts.directory()?.loss();
     // The others go first, because the new instance has no links to them. After a crash the command can be repeated.
@@ -174,7 +176,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     return this.#parts.store.keepCopy === undefined ? undefined : `log-${name}`;
   }
 
-  async form({ name: server, nameOf }: AskedServer): Promise<OutcomeOf<'form'>> {
+  async form({ name: server, nameOf, stalled }: AskedServer): Promise<OutcomeOf<'form'>> {
     const { directory, failure } = this.#condition();
     const refusal = (code: string, why: string) => new LicError(code, why, { details: { server } });
     if (directory === 'formed')
@@ -183,6 +185,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
       const what = failure?.message ?? 'its data directory contains a log, but no record of which triad it belongs to.';
       throw refusal('FORM_NOT_POSSIBLE', `${server} can't form: ${what}`);
     }
+    checkNoneStalled('FORM_NOT_POSSIBLE', server, stalled());
     const formed = await this.#form();
     if (formed === undefined)
       throw refusal(

@@ -2,12 +2,8 @@ import { parseLicense, splitLicenses } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { hostIn, portIn } from '../../../config/address.ts';
 import { configuredServers } from '../../../config/configured-servers.ts';
-import { connect } from '../../../remote/requests.ts';
-import { transportsWith } from '../../../remote/server-list.ts';
-import { isServerTooOld } from '../../../remote/server-release.ts';
-import { acceptsConnections } from '../../setup/check-network.ts';
+import { probeServer } from '../../../remote/probe.ts';
 import type { Sighting, Survey } from './facts.ts';
 import { keysOf } from './lineage.ts';
 
@@ -19,11 +15,11 @@ export async function survey(addresses: readonly string[]): Promise<Survey> {
   const answers = await Promise.all(addresses.map(settledAnswerAt));
   return {
     sightings: answers.filter((answer) => typeof answer === 'object'),
-    busy: addresses.filter((_, at) => answers[at] === 'busy'),
+    busy: addresses.filter((_, at) => answers[at] === 'stalled'),
   };
 }
 
-async function settledAnswerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
+async function settledAnswerAt(address: string): Promise<Sighting | 'stalled' | 'silent'> {
   const answer = await answerAt(address);
   if (typeof answer === 'string' || answer.role === 'empty' || answer.hasQuorum) return answer;
   await sleep(runtime, electionMs);
@@ -31,10 +27,8 @@ async function settledAnswerAt(address: string): Promise<Sighting | 'busy' | 'si
 }
 
 /** Asks one address once. Throws `SERVER_TOO_OLD`. */
-export async function answerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
-  try {
-    const server = { address, name: '', rank: undefined, token: undefined };
-    await using connection = await connect(server, { insecure: true, transports: transportsWith() });
+export function answerAt(address: string): Promise<Sighting | 'stalled' | 'silent'> {
+  return probeServer(address, async (connection): Promise<Sighting> => {
     const { welcome } = connection;
     const report = await connection.status();
     const licenseText = welcome.license ?? '';
@@ -53,10 +47,7 @@ export async function answerAt(address: string): Promise<Sighting | 'busy' | 'si
       inForce,
       licenseText,
     };
-  } catch (error) {
-    if (isServerTooOld(error)) throw error;
-    return (await acceptsConnections(portIn(address), hostIn(address))) ? 'busy' : 'silent';
-  }
+  });
 }
 
 function roleIn({ servers, licenseTime }: StatusReport, name: string | undefined): Sighting['role'] {
