@@ -25,4 +25,5 @@ export { causeOf as noticeCause } from './observe/status/acknowledgements.ts';
 export type { TimeGap } from './options/server-host.ts';
 export { endAt, nextReadable } from './usage/hash-chain.ts';
 export { oldUsageFiles } from './usage/old-files.ts';
+export { UsageDirectory } from './usage/usage-directory.ts';
 export { markOf } from './usage/usage-mark.ts';

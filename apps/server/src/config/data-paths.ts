@@ -14,3 +14,6 @@ export const recordedReplacementPath = (dataDirectory: string): string => join(d
 
 /** The first segment of the log, which is written in full at the first start. */
 export const firstStartMiB = 16;
+
+/** The backup in which `lic setup` carries a single server's data over. It exists until it is restored. */
+export const carriedBackupPath = (dataDirectory: string): string => join(dataDirectory, 'single-server.backup.gz');

@@ -98,23 +98,30 @@ it('replaces a dead server with the line of the first set-up, once the vendor an
   expect(rekeyed.lines.join()).not.toContain('update this "servers" entry');
 });
 
-it('grows a single server into a new triad, which starts only once that server has stopped', async () => {
+it('grows a single server into a triad with all its data, once that server has stopped', async () => {
   await using single = new LicProcess(...line(1, [1]));
   await single.line(ready);
-  await using first = new LicProcess(...line(1, [1, 2, 3]));
-  await using second = new LicProcess(...line(2, [1, 2, 3]));
-  await using third = new LicProcess(...line(3, [1, 2, 3]));
+  const secret = ['--token-file', site.at('lic1/admin.secret')];
+  await writeFile(site.at('policy.yaml'), 'policy: 1\nfeatures: { compare: { exclude: [{ user: mallory }] } }\n');
+  expect(await ask(1, 'policy', 'apply', site.at('policy.yaml'), ...secret)).toMatchObject({ code: 0 });
+  const record = (await ask(1, 'report', '--acts', ...secret)).stdout;
+  // The old machine is not the first in the list.
+  await using first = new LicProcess(...line(1, [2, 1, 3]));
+  await using second = new LicProcess(...line(2, [2, 1, 3]));
+  await using third = new LicProcess(...line(3, [2, 1, 3]));
   for (const one of [first, second, third]) await one.line(withVendor);
-  expect(first.lines.join()).toContain('borrows');
+  expect(second.lines.join()).toContain(`Its data is carried over from ${address(1)}`);
   expect((await requests())[0].reasons.join()).toMatch(/remains valid.*borrowed can be granted a second time/);
   await decide('--accept');
   for (const one of [first, second, third]) await one.line(`stop the old server at ${address(1)}`);
-  await single.stop('SIGINT');
+  await single.stop('SIGKILL');
   for (const one of [first, second, third]) await one.line(ready);
 
   const status = JSON.parse((await ask(2, 'status', '--json')).stdout);
   expect(status).toMatchObject({ quorum: true, open: false, pools: [{ count: 25 }], servers: { length: 3 } });
-  expect(first.lines.join()).toContain('73 s');
   expect((await readdir(site.at('lic1/data'))).join()).toContain('former-');
-  expect((await ask(3, 'admin', 'list', '--token-file', site.at('lic1/admin.secret'))).code).toBe(0);
+  expect((await ask(3, 'policy', 'show', ...secret)).stdout).toContain('mallory');
+  expect(record).toContain('policy');
+  expect((await ask(3, 'report', '--acts', ...secret)).stdout).toContain('policy');
+  expect(await ask(3, 'report', 'verify', ...secret)).toMatchObject({ code: 0 });
 }, 300_000);

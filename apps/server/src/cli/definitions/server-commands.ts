@@ -21,7 +21,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--replaces <address>',
       'the server that this machine replaces (default: inferred from the server addresses, or prompted for)',
     )
-    .option('--backup <file>', 'restore from this backup file after losing all servers')
+    .option('--backup <file>', 'restore from this backup file if none of the old machines remains')
     .option('--dir <dir>', 'keep all files in this directory, and run the server in the foreground')
     .option(
       '--name <name>',
@@ -42,7 +42,10 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--token-file <file>',
       "a file containing an administrator's secret, needed if the key is for hosted seats (LIC_ADMIN_TOKEN; default: prompt for it)",
     )
-    .option('-y, --yes', 'move hosted seats to your own servers without prompting')
+    .option(
+      '-y, --yes',
+      'move hosted seats without prompting, or let three new machines begin without the data of your single server',
+    )
     .option(
       '--call-off',
       'cancel a pending move from hosted seats to your own servers (possible only until the vendor signs the new license)',

@@ -56,7 +56,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   let hasEarlyHangUp = false;
   process.once('SIGHUP', () => (hasEarlyHangUp = true));
   const config = await readServerConfig(options.config);
-  await checkNotMoving(options.config);
+  await checkNotMoving(options.config, config.data);
   // It is never released: the process may write until it exits.
   let lock: Disposable | undefined;
   const log = openServerLog(() => lock && config.data, runtime);
@@ -73,7 +73,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   // A service manager retries a failed start itself, and its start command would hang while this process retried.
   const retriesStart = !isReadinessAwaited();
   const compose = async () => {
-    lock ??= await asConfigError('data', config.data, 'a writable directory', lockDataDirectory(config.data));
+    lock ??= await lockData(config);
     if (await takeFirstStart(config.data, runtime.now())) isNew = true;
     const live = await LiveSettings.read(config);
     rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
@@ -132,6 +132,15 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   const code = await runServer(server, { logger, stopped, timing: config.profile });
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(code, runtime);
+}
+
+/** A directory that is in use is no mistake in the configuration, so a service manager tries again. */
+function lockData({ data }: ServerConfig): Promise<Disposable> {
+  const locking = lockDataDirectory(data);
+  return locking.catch((error: unknown) => {
+    if (isLicError(error, 'STORE_IN_USE') || isLicError(error, 'LOCK_UNAVAILABLE')) throw error;
+    return asConfigError('data', data, 'a writable directory', locking);
+  });
 }
 
 async function logDeniedFiles(config: ServerConfig, logger: LevelledLogger): Promise<void> {

@@ -63,9 +63,10 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
   const hasSecret = existsSync(secret);
   const delayNote = hasMoved ? delayAfterMove : openingDelayNote;
-  const whereSecretIs = hasMoved
-    ? 'The secrets from the hosted seats remain valid'
+  const ofOwnServers = isReplacing(record)
+    ? 'Earlier secrets remain valid. Servers that began without data create the first one on the first server'
     : 'The first secret is created on the first server';
+  const whereSecretIs = hasMoved ? 'The secrets from the hosted seats remain valid' : ofOwnServers;
   const lines = [
     '',
     record.pulls === true

@@ -6,6 +6,7 @@ import { pluralForm } from '@lic/interfaces/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import { hostIn, portIn } from '../../../config/address.ts';
 import { adminTokenPath } from '../../../config/admin-token.ts';
+import { stalledText } from '../../../remote/probe.ts';
 import { typedCommand } from '../../../system/own-command.ts';
 import { firstService, managedServiceOf, serviceOf } from '../../../system/services/standard-place.ts';
 import { services } from '../../../system/services/this-system.ts';
@@ -33,6 +34,20 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [`This machine's identity key is ${advice.key}`];
     case 'newLedger':
       return newLedgerText(advice);
+    case 'carriesOver':
+      return [
+        `Once the vendor has accepted the request, you must stop the existing single server, and running seats may end. Its data is carried over from ${endpointOf(advice.from)}: borrows, used units, named seats, the policy, administrators and the usage record.`,
+      ];
+    case 'backupOrLoss':
+      return [
+        advice.isOldMachine
+          ? "This machine does not have the single server's log, so its server has not been started."
+          : "The single server is not one of the three machines. This server waits until one of them has restored that server's data.",
+        `  - To keep borrows, used units, named seats, the policy, administrators and the usage record, rerun the command on ${advice.isOldMachine ? 'this' : 'one'} machine with --backup FILE.`,
+        '  - To begin without them, press Ctrl-C and rerun the command on this machine with --yes.',
+      ];
+    case 'stalledServers':
+      return [`Nothing has been restored yet. ${stalledText(advice.addresses.map(endpointOf))}`];
     case 'backupUnused':
       return ['The backup was ignored because a server with newer data is still running.'];
     case 'recover':

@@ -50,6 +50,10 @@ export interface InstalledServer {
   readonly storedInstance: StoredInstance | undefined;
   /** A restore has not finished, so its data directory may have a part of a backup. */
   readonly isHalfRestored: boolean;
+  /** `lic setup` has saved its data as a single server, and has yet to restore that for the new servers. */
+  readonly hasSavedData: boolean;
+  /** Its log is in its data directory, and not in a service such as etcd. */
+  readonly hasLocalLog: boolean;
   /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */
   readonly isReplacing: boolean;
   readonly isRunning: boolean;
@@ -66,6 +70,8 @@ export interface MachineFacts {
   readonly isService: boolean;
   /** The administrator has given `--backup`. */
   readonly hasBackup: boolean;
+  /** The administrator has given `--yes`, so a triad may begin without the data of its single server. */
+  readonly isLossConfirmed: boolean;
 }
 
 /** The vendor's answer to a machine that its last file names. */

@@ -2,7 +2,7 @@ import { type FileHandle, open, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { readServerConfig } from '../../../config/server-config.ts';
+import { readServerConfig, type ServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { plain, print } from '../../../output/print.ts';
 import { usageError } from '../../../system/usage-error.ts';
@@ -47,18 +47,9 @@ export class GivenBackup implements AsyncDisposable {
     const file = restoringPath(config.data);
     using _lock = await lockDataDirectory(config.data);
     await writeFile(file, this.#chunks(), { mode: 0o600 });
-    const backup = await readBackup(file);
-    const plan = await planRestore(backup, config);
-    const facts = backupFacts(backup);
-    const consequences = consequencesOf(backup, plan.license, runtime.now());
-    const rollback = rollbackAfterRestore(backup, plan.license, config);
-    if (rollback?.isRaised === true && config.holdUpgrade)
-      throw new LicError(
-        'RESTORE_NOT_POSSIBLE',
-        `${rollback.text} To proceed, remove \`holdUpgrade\` from ${path}, and rerun the command.`,
-      );
-    await fillDataDirectory(config.data, { file, backup, plan });
+    const { backup, plan, consequences, rollback } = await restoreFrom(file, config, path);
     await rm(file);
+    const facts = backupFacts(backup);
     print(plain(`${plan.name} starts the new triad from ${this.#file}:`));
     printBackup(facts);
     print('Changes made after the backup are lost:');
@@ -79,4 +70,19 @@ export class GivenBackup implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.#handle.close();
   }
+}
+
+/** Fills the locked data directory of the server whose configuration is at `path`, and returns what is to be said. */
+export async function restoreFrom(file: string, config: ServerConfig, path: string) {
+  const backup = await readBackup(file);
+  const plan = await planRestore(backup, config);
+  const consequences = consequencesOf(backup, plan.license, runtime.now());
+  const rollback = rollbackAfterRestore(backup, plan.license, config);
+  if (rollback?.isRaised === true && config.holdUpgrade)
+    throw new LicError(
+      'RESTORE_NOT_POSSIBLE',
+      `${rollback.text} To proceed, remove \`holdUpgrade\` from ${path}, and rerun the command.`,
+    );
+  await fillDataDirectory(config.data, { file, backup, plan });
+  return { backup, plan, consequences, rollback };
 }

@@ -1,22 +1,31 @@
 import type { InstalledServer, MachineFacts, Situation } from './facts.ts';
 import { advise, type Step } from './steps.ts';
 
+/** What a server's data directory begins from. `ownData` is that of this machine's single server. */
+export type DataSource = 'nothing' | 'backup' | 'ownData';
+
 /** Gives this machine's server a file and an empty or restored data directory, and starts it. */
-export function install({ machine, own, sightings, key }: Situation, licenseText: string, restores = false): Step[] {
+export function install(
+  { machine, own, sightings, key }: Situation,
+  licenseText: string,
+  source: DataSource = 'nothing',
+): Step[] {
   const steps: Step[] = [];
   const path = own?.path;
   if (own !== undefined) {
     if (own.isRunning && !machine.isService) return stopEmptyServer(own, machine);
     // A service that does not answer may be about to restart.
     if (machine.isService) steps.push({ kind: 'stopService', path: own.path });
+    if (source === 'ownData' && !own.hasSavedData) steps.push({ kind: 'saveOwnData', path: own.path });
     // The data moves first, so that no interruption leaves the new license with the old log.
     const isEmpty = !own.hasLedger && !own.isHalfRestored;
-    const isUnchanged = own.licenseText.trim() === licenseText.trim() && isEmpty && !restores;
-    if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path });
+    const isUnchanged = own.licenseText.trim() === licenseText.trim() && isEmpty && source === 'nothing';
+    if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path, keepsSavedData: source === 'ownData' });
   }
   const reached = sightings.filter((one) => one.key !== key).map((one) => ({ address: one.address, key: one.key }));
   steps.push({ kind: 'configure', path, licenseText, reached });
-  if (restores) steps.push({ kind: 'restoreBackup', path });
+  if (source === 'backup') steps.push({ kind: 'restoreBackup', path });
+  if (source === 'ownData') steps.push({ kind: 'restoreOwnData', path });
   return [...steps, { kind: 'start', path }];
 }
 

@@ -23,16 +23,17 @@ import { checkedRank, type OwnRank } from '../own-rank.ts';
 import { fits, replacedRank, typedList } from '../replaced-rank.ts';
 import { callVendor } from '../vendor-calls.ts';
 import { adviceText, type Layout } from './advice-text.ts';
+import { restoreOwnData, saveOwnData } from './carried-data.ts';
 import type { Acceptance, InstalledServer, MachineFacts, Member } from './facts.ts';
 import type { GivenBackup } from './given-backup.ts';
 import { inspectServer, moveDataAside, renewIdentity } from './server-files.ts';
 import type { Machine, ServerWish } from './server-replacement.ts';
-import type { Advice, ConfigureStep } from './steps.ts';
+import type { Advice, ConfigureStep, MoveAsideStep } from './steps.ts';
 import { survey } from './survey.ts';
 
 /** What the command gives to a replacement. */
 export interface LocalMachineOptions {
-  readonly task: SetupTask & { readonly dir?: string };
+  readonly task: SetupTask & { readonly dir?: string; readonly yes?: boolean };
   readonly vendor: string;
   readonly clockOffsetMs: number;
   readonly isService: boolean;
@@ -101,7 +102,8 @@ export class LocalMachine implements Machine {
     });
     const silent = servers.find(({ path, isRunning }) => path === this.#started && !isRunning);
     if (silent !== undefined) throw notResponding(silent.path);
-    return { identity: await this.identity(), servers, isService, hasBackup: backup !== undefined };
+    const given = { hasBackup: backup !== undefined, isLossConfirmed: this.#task.yes === true };
+    return { identity: await this.identity(), servers, isService, ...given };
   }
 
   askForSale(): Promise<ServerAnswer<'sale'>> {
@@ -130,8 +132,16 @@ export class LocalMachine implements Machine {
     }
   }
 
-  moveDataAside(path: string): Promise<void> {
-    return this.#asOwner(() => moveDataAside(path));
+  saveOwnData(path: string): Promise<void> {
+    return this.#asOwner(() => saveOwnData(path));
+  }
+
+  restoreOwnData(path: string): Promise<void> {
+    return this.#asOwner(() => restoreOwnData(path));
+  }
+
+  moveDataAside(step: MoveAsideStep): Promise<void> {
+    return this.#asOwner(() => moveDataAside(step));
   }
 
   async configure({ path, licenseText, reached }: ConfigureStep, acceptance: Acceptance): Promise<string> {

@@ -1,5 +1,6 @@
 import { endpointOf } from '@lic/core/internal';
 import { hostIn } from '../../../config/address.ts';
+import { dataSourceOf, guardsData, oldMachineIn, restoringOrder } from './data-source.ts';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import { install, stopEmptyServer } from './install-steps.ts';
 import { keysOf, ledgerStart } from './lineage.ts';
@@ -15,14 +16,18 @@ type Verdict =
   | { readonly kind: 'othersHaveEarlierFile'; readonly addresses: readonly string[] }
   /** The vendor will issue another file when these machines ask. */
   | { readonly kind: 'fileWillChange'; readonly addresses: readonly string[] }
-  /** Several machines may have the backup, and only one may restore it. So each lets the lower ranks start first. */
-  | { readonly kind: 'lowerRankStartsFirst' }
+  /** Several machines may have the backup, and only one may restore it. So they start in a fixed order. */
+  | { readonly kind: 'anotherStartsFirst' }
+  /** A server that does not answer may have data, and continue at any moment. */
+  | { readonly kind: 'serversStalled'; readonly addresses: readonly string[] }
+  /** With this server, a triad would form without the data of the single server. */
+  | { readonly kind: 'lossUnconfirmed' }
   | { readonly kind: 'alreadyStarted' }
   | { readonly kind: 'start' };
 
 /** No ledger goes on. The servers of the last file form a triad, or one of them restores the backup. */
 export function planNewLedger(situation: Situation): Step[] {
-  const { machine, acceptance } = situation;
+  const { acceptance } = situation;
   const verdict = decideStart(situation);
   const warnings = warningsOfLoss(situation);
   // A machine stops its outdated server before it waits for others, so that no two machines wait for each other.
@@ -38,12 +43,16 @@ export function planNewLedger(situation: Situation): Step[] {
       return [...stop, advise({ kind: 'repeatSetup', on: verdict.addresses })];
     case 'fileWillChange':
       return [...stop, ...warnings, advise({ kind: 'setUpOthers', addresses: verdict.addresses })];
-    case 'lowerRankStartsFirst':
+    case 'anotherStartsFirst':
       return [...warnings, ...stop, ...askForOthers];
+    case 'serversStalled':
+      return [advise({ kind: 'stalledServers', addresses: verdict.addresses })];
+    case 'lossUnconfirmed':
+      return [...stop, advise({ kind: 'backupOrLoss', isOldMachine: oldMachineIn(acceptance) !== undefined })];
     case 'alreadyStarted':
       return [...warnings, ...askForOthers];
     case 'start':
-      return [...warnings, ...install(situation, acceptance.licenseText, machine.hasBackup), ...askForOthers];
+      return [...warnings, ...install(situation, acceptance.licenseText, dataSourceOf(situation)), ...askForOthers];
   }
 }
 
@@ -58,8 +67,14 @@ function decideStart(situation: Situation): Verdict {
   const awaited = awaitedMachines(situation);
   if (awaited.length > 0) return { kind: 'fileWillChange', addresses: awaited };
 
-  if (situation.machine.hasBackup && isLowerRankSilent(situation)) return { kind: 'lowerRankStartsFirst' };
-  if (ownServerState(situation) === 'ready') return { kind: 'alreadyStarted' };
+  const restores = dataSourceOf(situation) !== 'nothing';
+  const ownState = ownServerState(situation);
+  // While this machine's own server runs, it may be the one that does not answer.
+  if (restores && ownState === 'down' && situation.busy.length > 0)
+    return { kind: 'serversStalled', addresses: situation.busy };
+  if (restores && isEarlierMachineSilent(situation)) return { kind: 'anotherStartsFirst' };
+  if (ownState === 'ready') return { kind: 'alreadyStarted' };
+  if (!restores && guardsData(situation) && !situation.machine.isLossConfirmed) return { kind: 'lossUnconfirmed' };
   return { kind: 'start' };
 }
 
@@ -86,9 +101,9 @@ function awaitedMachines(situation: Situation): string[] {
   return acceptance.awaited.filter((address) => !endpoints.includes(endpointOf(address)));
 }
 
-function isLowerRankSilent(situation: Situation): boolean {
-  const lowerRanks = situation.acceptance.servers.slice(0, situation.index);
-  return lowerRanks.some((one) => isSilentPeer(one, situation));
+function isEarlierMachineSilent(situation: Situation): boolean {
+  const order = restoringOrder(situation.acceptance);
+  return order.slice(0, keysOf(order).indexOf(situation.key)).some((one) => isSilentPeer(one, situation));
 }
 
 /** An `outdated` server runs with an earlier file, or without the backup that it has to begin from. */
@@ -115,10 +130,19 @@ function warningsOfLoss(situation: Situation): Step[] {
   }
 
   const former = formerServers(acceptance);
-  const loss = advise({ kind: 'newLedger', after: former.length === 1 ? 'singleServer' : 'triad', hasBackup });
+  const loss = adviceOnData(situation, former.length === 1 ? 'singleServer' : 'triad');
   const hosts = addressesOf(acceptance.servers).map(hostIn);
   const leftBehind = addressesOf(former).filter((address) => !hosts.includes(hostIn(address)));
   return leftBehind.length > 0 ? [loss, advise({ kind: 'keepStopped', addresses: leftBehind })] : [loss];
+}
+
+function adviceOnData(situation: Situation, after: 'singleServer' | 'triad'): Step {
+  const { acceptance, key, own, machine } = situation;
+  if (own !== undefined && dataSourceOf(situation) === 'ownData')
+    return advise({ kind: 'carriesOver', from: acceptance.servers[situation.index]?.address ?? own.address });
+  const old = oldMachineIn(acceptance);
+  if (old !== undefined && old.key !== key) return advise({ kind: 'carriesOver', from: old.address });
+  return advise({ kind: 'newLedger', after, hasBackup: machine.hasBackup });
 }
 
 function adviceOnSilentPeers(situation: Situation): Step[] {

@@ -50,11 +50,7 @@ export function planRequest(
   const { hasBackup } = machine;
   const identity = advise({ kind: 'identity', key: machine.identity.publicKey });
   if (sale.servers.length === 1)
-    return [
-      advise({ kind: 'newLedger', after: 'singleServer', hasBackup }),
-      identity,
-      { kind: 'askVendor', silentRanks: undefined },
-    ];
+    return [adviceOnSingleServer(machine, sale, wanted), identity, { kind: 'askVendor', silentRanks: undefined }];
 
   const silentRanks: number[] = [];
   const survivors: Sighting[] = [];
@@ -71,6 +67,19 @@ export function planRequest(
   // A recovery needs no vendor, and users get their seats back while the request waits.
   else if (further.length === 0 && !survivor.hasQuorum) steps.push(advise({ kind: 'recover', on: survivor.address }));
   return [...steps, { kind: 'askVendor', silentRanks }];
+}
+
+/** Says whether the data of a single server is carried over. */
+function adviceOnSingleServer({ servers, hasBackup }: MachineFacts, sale: Sale, wanted: OwnRank): Step {
+  const own = servers.find(
+    ({ license }) => keysOf(license.servers).join() === sale.identities.join() && license.vendor === sale.vendor,
+  );
+  const here = wanted.servers[wanted.rank - 1];
+  const there = wanted.servers.find((one) => one !== here && sale.servers.map(endpointOf).includes(endpointOf(one)));
+  const from = own?.hasLedger === true && own.hasLocalLog ? here : there;
+  return advise(
+    from === undefined ? { kind: 'newLedger', after: 'singleServer', hasBackup } : { kind: 'carriesOver', from },
+  );
 }
 
 function isOfSale({ vendor, key }: Sighting, sale: Sale): boolean {

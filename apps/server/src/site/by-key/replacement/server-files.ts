@@ -8,7 +8,8 @@ import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
-import { logDirectory, usageDirectory } from '../../../config/data-paths.ts';
+import { hasSharedLog } from '../../../config/consensus-config.ts';
+import { carriedBackupPath, logDirectory, usageDirectory } from '../../../config/data-paths.ts';
 import { readServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { fileKinds } from '../../../files/file-kinds.ts';
@@ -23,6 +24,7 @@ import { isReplacing, type LocalServer } from '../local-site.ts';
 import type { InstalledServer, StoredInstance } from './facts.ts';
 import { restoringPath } from './given-backup.ts';
 import { isBoundElsewhere } from './plan-request.ts';
+import type { MoveAsideStep } from './steps.ts';
 import { answerAt } from './survey.ts';
 
 const licenseIn = (text: string) => parseLicense(splitLicenses(text)[0]);
@@ -35,7 +37,7 @@ export async function needsVendor({ path, servers, record }: LocalServer, list: 
   if (servers.length === 0) return false;
   if (isReplacing(record) || (servers.length === 1 && list?.split(',').length === 3)) return true;
   const config = await readServerConfig(path);
-  if (!existsSync(config.identity) || existsSync(restoringPath(config.data))) return true;
+  if (!existsSync(config.identity) || isHalfRestored(config.data)) return true;
   const identity = await readIdentity(config.identity);
   if (!servers.some(({ key }) => key === identity.publicKey)) return true;
   return isBoundElsewhere(licenseIn(await readLicenses(config.license)), identity);
@@ -55,17 +57,21 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     licenseText,
     hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
     storedInstance: await readInstance(config.data),
-    isHalfRestored: existsSync(restoringPath(config.data)),
+    isHalfRestored: isHalfRestored(config.data),
+    hasSavedData: existsSync(carriedBackupPath(config.data)),
+    hasLocalLog: !hasSharedLog(config),
     isReplacing: isReplacing(record),
     isRunning: answer !== 'silent',
     sighting,
   };
 }
 
+const isHalfRestored = (data: string): boolean => [restoringPath(data), carriedBackupPath(data)].some(existsSync);
+
 /** Every ledger begins with a usage record. The log can't tell, because an empty server has a full-sized segment too. */
 async function hasRecords(data: string): Promise<boolean> {
   const directory = usageDirectory(data);
-  if (!existsSync(directory) || existsSync(restoringPath(data))) return false;
+  if (!existsSync(directory) || isHalfRestored(data)) return false;
   for (const name of await readdir(directory)) {
     // A running server may rename a file meanwhile.
     const stats = await stat(join(directory, name)).catch(() => undefined);
@@ -89,11 +95,12 @@ async function readInstance(data: string): Promise<StoredInstance | undefined> {
 }
 
 /** Moves the log and the usage record of a stopped server into `former-TIME` in its data directory. */
-export async function moveDataAside(path: string): Promise<void> {
+export async function moveDataAside({ path, keepsSavedData }: MoveAsideStep): Promise<void> {
   const { data } = await readServerConfig(path);
   using _lock = await lockDataDirectory(data);
   const aside = join(data, `former-${runtime.now().toFixed(0)}`);
   const parts = [logDirectory(data), usageDirectory(data), restoringPath(data)];
+  if (!keepsSavedData) parts.push(carriedBackupPath(data));
   for (const part of parts.filter((one) => existsSync(one))) {
     await makeDirectory(aside);
     await rename(part, join(aside, basename(part)));

@@ -155,23 +155,92 @@ it('does not move the data of a running server that is no service, but waits unt
   expect(await round(withBackup)).toEqual(expect.arrayContaining(['moveDataAside', 'restoreBackup', 'start']));
 });
 
-it('waits until a single server has stopped, and moves its data aside before it grows', async () => {
+it('waits until a single server has stopped, and saves its data before it grows', async () => {
   const single = await machine(1);
   await licensed(single);
   const first = command(single, [1, 2, 3]);
   const second = command(await machine(2), [1, 2, 3]);
-  expect((await round(first, second, command(await machine(3), [1, 2, 3])))[0]).toBe('newLedger');
+  expect(await round(first, second, command(await machine(3), [1, 2, 3]))).not.toContain('newLedger');
   await vendor.accept(false);
   expect(await round(first, second)).toEqual(['stopOwnServer', 'stopOldServers']);
   if (single.server !== undefined) single.server.isRunning = false;
   expect(await round(first)).toEqual([
-    'newLedger',
+    'carriesOver',
     'stopService',
+    'saveOwnData',
     'moveDataAside',
     'configure',
+    'restoreOwnData',
     'start',
     'setUpOthers',
   ]);
+});
+
+const orders = [
+  [1, 2, 3],
+  [1, 3, 2],
+  [2, 1, 3],
+  [2, 3, 1],
+  [3, 1, 2],
+  [3, 2, 1],
+];
+
+/** Grows a single server into the machines 1 to 3, which act in this order. Returns those, by rank. */
+async function grow(old: number, order: number[], given: Record<number, Partial<Host>> = {}): Promise<Host[]> {
+  const single = await machine(old, given[old]);
+  await licensed(single);
+  const hosts: Host[] = [];
+  for (const n of [1, 2, 3]) hosts.push(n === old ? single : await machine(n, given[n]));
+  const commands = order.map((n) => command(hosts[n - 1]!, [1, 2, 3]));
+  await round(...commands);
+  await vendor.accept(false);
+  if (single.server !== undefined) single.server.isRunning = false;
+  for (let rounds = 0; rounds < 4; rounds++) for (const one of commands) await round(one);
+  return hosts;
+}
+
+const founders = (): (string | undefined)[] => site.granting().map(({ founder }) => founder);
+
+it.for(orders)(
+  'continues with the data of the old machine, not with a backup, in the order %i %i %i',
+  async (order) => {
+    const hosts = await grow(2, order, { 1: { hasBackup: true } });
+    expect(founders()).toEqual([hosts[1]?.identity.publicKey]);
+    expect(hosts.map(({ server }) => server?.isRunning)).toEqual([true, true, true]);
+  },
+);
+
+it.for([1, 2, 3])('grows without the old machine from a backup on machine %i', async (n) => {
+  const hosts = await grow(4, [3, 2, 1], { [n]: { hasBackup: true } });
+  expect(founders()).toEqual([hosts[n - 1]?.identity.publicKey]);
+  expect(hosts.map(({ server }) => server?.isRunning)).toEqual([true, true, true]);
+});
+
+it('forms no triad without the old machine and without a backup, until the loss is confirmed', async () => {
+  const [, , last] = await grow(4, [1, 2, 3]);
+  expect(founders()).toEqual([]);
+  expect(printed).toContainEqual({ kind: 'backupOrLoss', isOldMachine: false });
+  await round(command(Object.assign(last!, { isLossConfirmed: true }), [1, 2, 3]));
+  expect(founders()).toEqual([undefined]);
+});
+
+it('restores no backup while a server is stalled', async () => {
+  await triadWith();
+  let busy = [address(2)];
+  class BesideStalled extends FakeMachine {
+    override async survey(addresses: readonly string[]): Promise<Survey> {
+      return { ...(await super.survey(addresses)), busy };
+    }
+  }
+  const setup = command(await machine(4, { hasBackup: true }), [4, 5, 6], BesideStalled);
+  await round(setup, command(await machine(5), [4, 5, 6]), command(await machine(6), [4, 5, 6]));
+  await vendor.accept(false);
+  for (const stalled of [2, 5]) {
+    busy = [address(stalled)];
+    expect(await round(setup)).not.toContain('restoreBackup');
+  }
+  busy = [];
+  expect(await round(setup)).toContain('restoreBackup');
 });
 
 it('asks with a new identity key on a copy of a machine', async () => {

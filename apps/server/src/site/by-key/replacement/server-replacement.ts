@@ -7,7 +7,7 @@ import type { Acceptance, MachineFacts, Member, Survey } from './facts.ts';
 import { canLoad, keysOf } from './lineage.ts';
 import { planReplacement } from './plan-replacement.ts';
 import { planNewIdentity, planRequest } from './plan-request.ts';
-import type { Advice, ConfigureStep, Step } from './steps.ts';
+import type { Advice, ConfigureStep, MoveAsideStep, Step } from './steps.ts';
 
 /** How many addresses of earlier files, the latest first, are asked for a server that still runs. */
 const earlierAddressesMax = 32;
@@ -29,10 +29,12 @@ export interface Machine {
   tell(advice: Advice): void;
   renewIdentity(): Promise<void>;
   stopService(path: string): Promise<void>;
-  moveDataAside(path: string): Promise<void>;
+  saveOwnData(path: string): Promise<void>;
+  moveDataAside(step: MoveAsideStep): Promise<void>;
   /** Resolves to the path of the configuration. */
   configure(step: ConfigureStep, acceptance: Acceptance): Promise<string>;
   restoreBackup(path: string): Promise<void>;
+  restoreOwnData(path: string): Promise<void>;
   start(path: string): Promise<void>;
 }
 
@@ -142,13 +144,17 @@ export class ServerReplacement {
           await this.#askVendor(step.silentRanks);
           return undefined;
         case 'stopService':
-        case 'moveDataAside':
+        case 'saveOwnData':
           await machine[step.kind](step.path);
+          break;
+        case 'moveDataAside':
+          await machine.moveDataAside(step);
           break;
         case 'configure':
           configured = await machine.configure(step, planned(this.#acceptance));
           break;
         case 'restoreBackup':
+        case 'restoreOwnData':
         case 'start':
           await machine[step.kind](planned(configured ?? step.path));
           break;

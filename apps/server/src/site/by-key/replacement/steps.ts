@@ -7,7 +7,13 @@ export type Advice =
   | { readonly kind: 'identity'; readonly key: string }
   /** A new ledger will begin, empty or from the backup. */
   | { readonly kind: 'newLedger'; readonly after: 'singleServer' | 'triad'; readonly hasBackup: boolean }
+  /** The single server is one of the three, and brings its data. */
+  | { readonly kind: 'carriesOver'; readonly from: string }
+  /** The triad does not form without a backup or `--yes`. With `isOldMachine`, only a backup on this machine helps. */
+  | { readonly kind: 'backupOrLoss'; readonly isOldMachine: boolean }
   | { readonly kind: 'backupUnused' }
+  /** These addresses accept connections but don't answer, so no backup is restored. */
+  | { readonly kind: 'stalledServers'; readonly addresses: readonly string[] }
   /** Run `lic recover` on the only server that has a ledger. */
   | { readonly kind: 'recover'; readonly on: string }
   /** The replaced server can't leave while another voter is down. If that one is lost, stop the replaced one. */
@@ -46,6 +52,14 @@ export interface ConfigureStep {
   readonly reached: readonly Member[];
 }
 
+/** Empties the data directory of a stopped server, and keeps what it had. */
+export interface MoveAsideStep {
+  readonly kind: 'moveDataAside';
+  readonly path: string;
+  /** The result of `saveOwnData` stays, since it is restored next. */
+  readonly keepsSavedData: boolean;
+}
+
 /** One step of a plan. A plan that has no last step (`setUpAsUsual`, `finish`) is made again after a pause. */
 export type Step =
   | { readonly kind: 'advise'; readonly advice: Advice }
@@ -53,10 +67,12 @@ export type Step =
   | { readonly kind: 'renewIdentity' }
   | { readonly kind: 'askVendor'; readonly silentRanks: number[] | undefined }
   | { readonly kind: 'stopService'; readonly path: string }
-  | { readonly kind: 'moveDataAside'; readonly path: string }
+  /** Makes a backup of this machine's stopped single server. */
+  | { readonly kind: 'saveOwnData'; readonly path: string }
+  | MoveAsideStep
   | ConfigureStep
-  /** These two act on the configuration that the plan has written, or else on `path`. */
-  | { readonly kind: 'restoreBackup' | 'start'; readonly path: string | undefined }
+  /** These act on the configuration that the plan has written, or else on `path`. */
+  | { readonly kind: 'restoreBackup' | 'restoreOwnData' | 'start'; readonly path: string | undefined }
   /** This machine replaces no server. */
   | { readonly kind: 'setUpAsUsual' }
   /** This machine's server has a vote in a triad with a quorum. */

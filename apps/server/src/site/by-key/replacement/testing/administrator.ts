@@ -58,6 +58,10 @@ export class Administrator {
         if (advice.isOld) this.#stop([host.address]);
         else this.#onEach([host.address], this.#repeatSetup);
         return;
+      case 'backupOrLoss':
+        host.isLossConfirmed = true;
+        this.#onEach([host.address], this.#repeatSetup);
+        return;
       case 'repeatSetup':
         this.#onEach(advice.on, this.#repeatSetup);
         return;

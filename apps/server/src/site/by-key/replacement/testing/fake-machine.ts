@@ -8,7 +8,7 @@ import { replacedRank } from '../../replaced-rank.ts';
 import type { InstalledServer, MachineFacts, Survey } from '../facts.ts';
 import { isBoundElsewhere } from '../plan-request.ts';
 import type { Machine, ServerWish } from '../server-replacement.ts';
-import type { Advice, ConfigureStep } from '../steps.ts';
+import type { Advice, ConfigureStep, MoveAsideStep } from '../steps.ts';
 import { type File, fileOf, type Host, type Server, type Site, Violation } from './site.ts';
 import type { Vendor } from './vendor.ts';
 
@@ -53,9 +53,11 @@ export class FakeMachine implements Machine {
       'askToReplace',
       'renewIdentity',
       'stopService',
+      'saveOwnData',
       'moveDataAside',
       'configure',
       'restoreBackup',
+      'restoreOwnData',
       'start',
     );
   }
@@ -77,7 +79,7 @@ export class FakeMachine implements Machine {
   }
 
   async inspect(): Promise<MachineFacts> {
-    const { address, hostId, identity, server, isService, hasBackup } = this.#host;
+    const { address, hostId, identity, server, isService, hasBackup, isLossConfirmed = false } = this.#host;
     const servers = this.#foreignServers();
     if (server !== undefined)
       servers.push({
@@ -87,12 +89,14 @@ export class FakeMachine implements Machine {
         licenseText: server.file.text,
         hasLedger: server.ledger !== undefined,
         storedInstance: this.#around.site.storedInstanceOf(this.#host),
-        isHalfRestored: false,
+        isHalfRestored: server.hasSavedData === true,
+        hasSavedData: server.hasSavedData === true,
+        hasLocalLog: true,
         isReplacing: server.isReplacing,
         isRunning: server.isRunning,
         sighting: this.#around.site.sightingAt(address),
       });
-    return { identity: { publicKey: identity.publicKey, hostId }, servers, isService, hasBackup };
+    return { identity: { publicKey: identity.publicKey, hostId }, servers, isService, hasBackup, isLossConfirmed };
   }
 
   async survey(addresses: readonly string[]): Promise<Survey> {
@@ -125,8 +129,25 @@ export class FakeMachine implements Machine {
     server.isRunning = false;
   }
 
-  async moveDataAside(path: string): Promise<void> {
-    this.#stoppedServer('moveDataAside', path).ledger = undefined;
+  async saveOwnData(path: string): Promise<void> {
+    const server = this.#stoppedServer('saveOwnData', path);
+    if (server.ledger?.inForce.keys.length !== 1) throw new Violation('There is no single server whose data to save.');
+    server.hasSavedData = true;
+    server.ledger = undefined;
+  }
+
+  async restoreOwnData(path: string): Promise<void> {
+    const server = this.#stoppedServer('restoreOwnData', path);
+    if (server.hasSavedData !== true) throw new Violation('No data was saved.');
+    const founder = this.#host.identity.publicKey;
+    server.ledger = { inForce: server.file, voters: [founder], founder };
+    server.hasSavedData = false;
+  }
+
+  async moveDataAside({ path, keepsSavedData }: MoveAsideStep): Promise<void> {
+    const server = this.#stoppedServer('moveDataAside', path);
+    server.ledger = undefined;
+    if (!keepsSavedData) server.hasSavedData = false;
   }
 
   async configure({ path = ownPath, licenseText }: ConfigureStep): Promise<string> {
@@ -134,7 +155,13 @@ export class FakeMachine implements Machine {
     const { server } = this.#host;
     if (server?.isRunning === true || server?.ledger !== undefined)
       throw new Violation('A server that runs or has a log has got another license file.');
-    this.#host.server = { file: fileOf(licenseText), ledger: undefined, isRunning: false, isReplacing: true };
+    this.#host.server = {
+      ...server,
+      file: fileOf(licenseText),
+      ledger: undefined,
+      isRunning: false,
+      isReplacing: true,
+    };
     return path;
   }
 
@@ -150,6 +177,7 @@ export class FakeMachine implements Machine {
     const { publicKey } = identity;
     if (!server.file.keys.includes(publicKey) || isBoundElsewhere(server.file.license, { publicKey, hostId }))
       throw new Violation('A server was started with a license that is not for its machine.');
+    if (server.hasSavedData === true) throw new Violation('A server was started before its data was restored.');
     server.isRunning = true;
   }
 
@@ -160,7 +188,8 @@ export class FakeMachine implements Machine {
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
     const state = { hasLedger: true, isHalfRestored: false, isReplacing: false, isRunning, sighting: undefined };
-    return [{ path: foreignPath, address, license, licenseText: 'globex', storedInstance: undefined, ...state }];
+    const files = { hasSavedData: false, hasLocalLog: true, storedInstance: undefined };
+    return [{ path: foreignPath, address, license, licenseText: 'globex', ...files, ...state }];
   }
 
   #begin(step: string, path: string): void {

@@ -34,6 +34,8 @@ export interface Ledger {
 export interface Server {
   file: File;
   ledger: Ledger | undefined;
+  /** The data of a single server that `lic setup` has saved, and not yet restored. */
+  hasSavedData?: boolean;
   isRunning: boolean;
   isReplacing: boolean;
 }
@@ -45,6 +47,8 @@ export interface Host {
   readonly isService: boolean;
   /** Its `lic setup` line has `--backup`. */
   readonly hasBackup: boolean;
+  /** Its `lic setup` line has `--yes`. */
+  isLossConfirmed?: boolean;
   identity: { readonly publicKey: string; readonly privateKeyPem: string };
   server: Server | undefined;
   /** The server of a second vendor, which has the identity key that this machine had at first. */
