@@ -146,12 +146,13 @@ it('a second service is refused, but a copied lock and a reused process id hold 
   await using office = await officeInGit();
   const { shop, sh, other } = office;
   const open = (one: Office) => Activations.open(one, { signers: [] });
-  await expect(open(shop.sample.office)).rejects.toMatchObject(refusal('OFFICE_BUSY', `Process ${process.pid}`));
+  await expect(open(shop.sample.office)).rejects.toMatchObject(refusal('OFFICE_BUSY', `process ${process.pid}`));
   sh('cp -a . $OTHER');
   await using copy = await open(other);
   expect(copy.restoredAt).toBeDefined();
   const lock = await shop.sample.office.directory.exclusively(() => Promise.resolve(sh('ls .lic/locks').trim()));
-  sh(`touch .lic/locks/${lock}0 && sed -i 2s/$/0/ .lic/service.pid`);
+  // As after a crash, the files name a running process, but the kernel's locks are free.
+  sh(`touch .lic/locks/${lock} && rm .lic/service.lock`);
   await using next = await open(shop.sample.office);
   expect(next.restoredAt).toBeUndefined();
 });
