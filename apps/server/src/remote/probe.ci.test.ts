@@ -48,10 +48,8 @@ it('nothing is recovered or restored while two servers are stalled', { timeout }
   {
     using _stalled = await stalledAt(site.port(1), site.port(2));
     await until('the quorum is lost', async () => !(await site.server(3).status()).quorum);
-    const [byCommand, byServer] = await Promise.all([
-      site.lic('recover', 'lic3', '--yes'),
-      askThird(site, 'recover', 'lic3', '--yes'),
-    ]);
+    const byCommand = await site.lic('recover', 'lic3', '--yes');
+    const byServer = await askThird(site, 'recover', 'lic3', '--yes');
     expect(byCommand).toMatchObject(refusal('RECOVER_NOT_POSSIBLE', "accept connections but don't respond"));
     expect(byServer).toMatchObject(refusal('RECOVER_NOT_POSSIBLE', 'accept connections from lic3'));
 
@@ -71,7 +69,8 @@ it('two servers form no triad while the third is stalled', { timeout }, async ()
   await using site = await InProcessTriad.configured([compare]);
   using _stalled = await stalledAt(site.port(1));
   await Promise.all([site.start(2), site.start(3)]);
-  const [byCommand, byServer] = await Promise.all([site.lic('form'), askThird(site, 'form')]);
+  const byCommand = await site.lic('form');
+  const byServer = await askThird(site, 'form');
   expect(byCommand).toMatchObject(refusal('FORM_NOT_POSSIBLE', "accept connections but don't respond"));
   expect(byServer).toMatchObject(refusal('FORM_NOT_POSSIBLE', 'accept connections from lic3'));
 });

@@ -114,6 +114,7 @@ it.each([
     name: 'ash',
     nameOf: (id) => id,
     others: async () => ['birch', 'cedar'].map((name) => ({ name, state: 'learner' })),
+    stalled: () => [],
     supersedeOthers: async () => superseded,
     stepsAfterRepair: async () => [],
   });

@@ -24,7 +24,7 @@ it.for([
   {
     await using client = site.client('ann');
     for (let count = 0; count < 25; count++) await client.consume('pages');
-    await (await client.checkout('design')).release();
+    await (await client.checkout('design')).checkin();
   }
   expect(await site.lic('borrow', 'compare', '--for', '1h', '--file', site.at(1, 'borrow'))).toMatchObject({ code: 0 });
   const { ledger } = site.server(1).inspect();
