@@ -24,6 +24,13 @@ it.each([
     suspend() {},
     recover: unused,
   });
-  const asked = { name: 'ash', nameOf: String, others: unused, supersedeOthers: unused, stepsAfterRepair: unused };
+  const asked = {
+    name: 'ash',
+    nameOf: String,
+    others: unused,
+    stalled: () => [],
+    supersedeOthers: unused,
+    stepsAfterRepair: unused,
+  };
   await expect(verbs.recover(asked)).rejects.toMatchObject({ code: 'RECOVER_NOT_POSSIBLE' });
 });
