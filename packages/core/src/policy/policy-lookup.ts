@@ -16,6 +16,15 @@ export class PolicyLookup {
     this.#groups = new UserGroups(document, directory);
   }
 
+  get prices(): PolicyDocument['prices'] {
+    return this.#document.prices;
+  }
+
+  /** The user's name in lower case, if the policy ignores case. */
+  folded(user: string): string {
+    return this.#groups.names.folded(user);
+  }
+
   /** The same policy with other members of directory groups. */
   with(directory: DirectoryLookup): PolicyLookup {
     return this.#groups.links.length === 0 ? this : new PolicyLookup(this.#document, directory);

@@ -24,6 +24,7 @@ export { type AdminAction, adminActionOf } from './records/admin-actions.ts';
 export { createMask, type UnchainedRecord } from './records/mask.ts';
 export { isSelected, type RecordSelection, type TimeSpan } from './records/selection.ts';
 export { advise } from './renewal/advise.ts';
+export type { DatedUnits, PricedPast } from './renewal/priced-past.ts';
 export { type StatementFigures, type StatementQuery, statementFigures } from './statement/statement-figures.ts';
 export {
   type DenialTotal,
@@ -35,5 +36,6 @@ export {
   type UsageSummary,
 } from './summary/usage-summary.ts';
 export { IncidentCount, type Incidents } from './tracking/incidents.ts';
+export type { PriceChange, PriceHistory } from './tracking/price-history.ts';
 export type { Wait } from './tracking/totals.ts';
 export type { InForce } from './tracking/tracker-state.ts';

@@ -1,7 +1,5 @@
 import { stat } from 'node:fs/promises';
-import type { PriceList } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
-import { isPolicyInvalid, parsePolicy } from '@lic/core/internal/policy-text';
 import type { AdminRequest, Query } from '@lic/protocol';
 import type { Estimate, TablePage, Usage, UsageCurve } from '@lic/protocol/api';
 import { verbResults } from '@lic/protocol/internal/api';
@@ -51,16 +49,6 @@ export async function requireFigures(path: string | undefined, options: AdminOpt
   return source;
 }
 
-/** The prices of a policy in the record. A later version may have written a policy that this one can't read. */
-export function pricesIn(policy: string | undefined): PriceList | undefined {
-  try {
-    return policy?.includes('prices') ? parsePolicy(policy).prices : undefined;
-  } catch (error) {
-    if (isPolicyInvalid(error)) return undefined;
-    throw error;
-  }
-}
-
 /** If a server fails, the next one is asked, also in the middle of an export. */
 async function serverFigures(options: AdminOptions): Promise<FigureSource> {
   const servers = (await resolveServers(options)).filter(({ token }) => token !== undefined);
@@ -92,13 +80,14 @@ async function directoryFigures(path: string): Promise<FigureSource> {
   const isSmall = files.reduce((bytes, { size }) => bytes + size, 0) <= smallRecord.bytesMax;
   const reader = withEstimates(directoryReader(path, { whyRefused: whyNoFile, isReadOnly: isSmall }), runtime);
   const readEnd = async () => {
-    let [nowMs, policy] = [0, undefined as string | undefined];
+    let nowMs = 0;
+    let policy: string | undefined;
     // A time after all records selects the newest file, and what is in force at its start.
     await reader.replay({ span: { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.POSITIVE_INFINITY } }, (record) => {
       nowMs = Date.parse(record.at);
       if (record.kind === 'policy') policy = record.text;
     });
-    return { nowMs, prices: pricesIn(policy) };
+    return { nowMs, policy };
   };
   let known: ReturnType<typeof readEnd> | undefined;
   const end = () => {

@@ -129,6 +129,8 @@ async function writeRecords(paths: readonly string[], options: ExportOptions, sh
       await write(text);
     };
     const add = (record: UnchainedRecord, line: Line): void => {
+      // Every policy decides which names get the same pseudonym.
+      if (record.kind === 'policy') mask?.(record);
       const isRoutine = record.kind === 'clock' && gapMsOf(line.written) === 0;
       if (!isSelected(record, selection) || (format === 'csv' && isRoutine)) return;
       ready += textOf(record, line);

@@ -8,7 +8,7 @@ import { type Shift, usageSummaryOf } from '@lic/usage/internal';
 import { plain, print, printError, style } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { SortColumn } from './feature-order.ts';
-import { type Fields, type FigureSource, openFigures, pricesIn } from './figure-source.ts';
+import { type Fields, type FigureSource, openFigures } from './figure-source.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
 import { openRecord } from './record-source.ts';
 import { exitCodeOf, reportActions, verdictJson } from './report.ts';
@@ -100,7 +100,6 @@ async function readWhole(
   const nowMs = paths.length === 0 ? runtime.now() : 0;
   const figures = new CapacityReport({ ...selection, detail: 'all', isWhole: true, nowMs }, shifts);
   let files = trust.licenses;
-  let policy: string | undefined;
   const verdict = await checkUsage(lines, {
     ...trust,
     visit: (line) => {
@@ -108,13 +107,12 @@ async function readWhole(
       if (files !== undefined) figures.take({ n: line.n - 1, at: line.at, kind: 'license', licenseHash: '', files });
       files = undefined;
       const record = mask?.(line) ?? line;
-      if (record.kind === 'policy') policy = record.text;
       figures.take(record);
     },
   });
   const usage = figures.end();
   const isEverybody = (selection.user ?? selection.group) === undefined;
-  return { usage: isEverybody ? advise(usage, pricesIn(policy)) : usage, verdict };
+  return { usage: isEverybody ? advise(usage, figures.pricedPast) : usage, verdict };
 }
 
 /** A server's summary is cut, so the long lists stay those of the records. */

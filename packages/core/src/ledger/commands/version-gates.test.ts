@@ -49,6 +49,13 @@ it.each([
 it.each<[number, Partial<PolicyDocument>, string]>([
   [2, { patterns: true }, 'A policy needs ledger version 5: 2 is in force. Update all servers first.'],
   [5, { ignoreCase: true, domains: ['corp'], patterns: true }, '"patterns" needs ledger version 12: 5 is in force.'],
+  [
+    15,
+    {
+      prices: { currency: 'EUR', features: [{ line: 1, feature: 'cad', amount: 1, per: 'year', from: '2027-01-01' }] },
+    },
+    '"from" needs ledger version 16: 15 is in force.',
+  ],
   [5, { ignoreCase: true, domains: ['corp'] }, '"domains" needs ledger version 12: 5 is in force.'],
   [
     5,

@@ -1,6 +1,7 @@
 import type { Query } from '@lic/protocol';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 import { isAbout, type TimeSpan } from '../records/selection.ts';
+import { termsIn } from '../tracking/policy-history.ts';
 import { type RowTotals, type Wait, waitsShown } from '../tracking/totals.ts';
 import type { Tally } from '../tracking/tracker.ts';
 import { Calendar, instant } from './calendar.ts';
@@ -11,6 +12,7 @@ import { longHoldsOf } from './long-holds.ts';
 import { isListed, type Row, rowsOf } from './rows.ts';
 import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
 import { sizingOf } from './sizing.ts';
+import { joinSpellings } from './spellings.ts';
 import { addUnknownGrants } from './unknown-grants.ts';
 import { visitUses, type Whose } from './uses.ts';
 import { Zone } from './zone.ts';
@@ -33,11 +35,14 @@ export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' |
 export const needsSeries = ({ feature, detail }: FigureOptions): boolean => (feature ?? detail) !== undefined;
 
 /** Derives all figures of a summary. Call it once for a tally. */
-export function figuresOf(tally: Tally, span: TimeSpan, options: FigureOptions): Usage {
+export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, terms = termsIn(tally.state)): Usage {
   const { recorded, totals } = tally;
-  const { feature, features, zone = 'UTC', detail, target = defaultTarget } = options;
+  const { feature, features, zone = 'UTC', detail, target = defaultTarget } = asked;
   const all = rowsOf(tally);
   addUnknownGrants(tally, all);
+  const nameOf = joinSpellings(totals, terms.userKey);
+  for (const row of all) Object.assign(row, { owners: row.owners.map(nameOf) });
+  const options = { ...asked, user: asked.user && nameOf(asked.user) };
   const names = (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
   const isWanted = ({ id }: Pick<Row, 'id'>) =>
     isAbout({ feature: id.feature, ...(id.pool && { takes: id.pool }) }, names);

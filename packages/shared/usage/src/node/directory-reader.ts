@@ -13,9 +13,11 @@ import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { advise } from '../renewal/advise.ts';
+import { pricedPast } from '../renewal/priced-past.ts';
 import { statementFigures } from '../statement/statement-figures.ts';
 import { type PlacedRecord, Timeline } from '../time/timeline.ts';
-import { recordsOf } from '../tracking/tracker-state.ts';
+import { type PolicyTerms, termsIn } from '../tracking/policy-history.ts';
+import { initialState, recordsOf } from '../tracking/tracker-state.ts';
 import { type ChainEnds, FileChain } from './file-chain.ts';
 import { linesOfPaths } from './record-files.ts';
 import { always, visitLines } from './summary.ts';
@@ -57,7 +59,9 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
       const { nowMs, fewer, inForce } = query;
       const span = spanOf(query);
       const counted = await tally(await open(query), { span, nowMs, people: true, series: needsSeries(query) });
-      const figures = figuresOf(counted, span, query);
+      const isUpToDate = counted.recorded !== undefined && counted.recorded.toMs < span.toMs;
+      const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(await open(query), query);
+      const figures = figuresOf(counted, span, query, terms);
       if (query.check === 'chain') figures.isChainBroken = await isChainBroken(await open(query));
       if (fewer !== undefined) {
         const pools = new FewerSeatsByPool(span, fewer);
@@ -65,8 +69,9 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         await reader.replay({ span, features, inForce }, (record) => pools.take(record));
         pools.addTo(figures);
       }
+      const past = pricedPast(counted.totals, terms, query);
       const advised =
-        (query.user ?? query.group) === undefined ? Object.assign(figures, advise(figures, query.prices)) : figures;
+        (query.user ?? query.group) === undefined ? Object.assign(figures, advise(figures, past)) : figures;
       return query.isWhole === true ? advised : cutRows(advised);
     },
 
@@ -107,10 +112,13 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         total++;
         if (rows.push(event) > 2 * (offset + limit) + queryLimits.rowsMax) rows = newest();
       };
+      const { userKey } = await newestTerms(await open(query), query);
+      const key = userKey(user);
+      const isUser = (name: string): boolean => userKey(name) === key;
       await tally(await open(query), {
         ...{ span: spanOf(query), nowMs, people: false, series: false },
-        onEvent: (name, event) => name === user && add(event),
-        onSummary: async (summary) => (await summary.eventsOf(user)).forEach(add),
+        onEvent: (name, event) => isUser(name) && add(event),
+        onSummary: async (summary) => (await summary.eventsOf(user, isUser)).forEach(add),
       });
       return {
         rows: newest()
@@ -138,6 +146,20 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
     replay: async (query, visit) => replay(await open(query), query, visit),
   };
   return reader;
+}
+
+/** Follows the policies up to the end of the record. Its newest file is read only if that may change the figures. */
+async function newestTerms(
+  cache: SummaryCache,
+  query: Pick<SummaryQuery, 'prices' | 'policy' | 'inForce'>,
+): Promise<PolicyTerms> {
+  let state = initialState;
+  for await (const { summary, opening } of cache.walk()) if (summary === undefined) state = await opening();
+  const terms = termsIn(state);
+  const { prices, policy = query.inForce?.policy ?? state.policy } = query;
+  if (policy === state.policy && prices === undefined && terms.history.length === 0) return terms;
+  const afterAll = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.POSITIVE_INFINITY };
+  return termsIn((await tally(cache, { span: afterAll, nowMs: 0, people: false, series: false })).state);
 }
 
 /** Finished files were checked when they were summed up, so only the newest one is read. */

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { sha256Hex } from '@lic/core';
-import { parseUsageLine } from '@lic/core/internal';
+import { foldCase, parseUsageLine } from '@lic/core/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
 import { entryOf } from '../records/seat-records.ts';
@@ -19,7 +19,7 @@ export const always = { fromMs: Number.NEGATIVE_INFINITY, toMs: Number.POSITIVE_
 
 /** The histories of users are stored in this many sections, so that a query parses few rows of other users. */
 const eventSections = 32;
-const eventSectionOf = (user: string): string => `events${crc32(user) % eventSections}`;
+const eventSectionOf = (user: string): string => `events${crc32(foldCase(user)) % eventSections}`;
 
 /** The parts of the totals that a query needs, apart from those of the pools. */
 export interface Parts {
@@ -58,8 +58,10 @@ export class Summary {
     return (await this.#json<AdminAction[]>('actions')) ?? [];
   }
 
-  async eventsOf(user: string): Promise<readonly UserEvent[]> {
-    return new Map(await this.#json<[string, UserEvent[]][]>(eventSectionOf(user))).get(user) ?? [];
+  /** @param isUser Selects among the spellings of the name. */
+  async eventsOf(user: string, isUser: (name: string) => boolean): Promise<readonly UserEvent[]> {
+    const section = (await this.#json<[string, UserEvent[]][]>(eventSectionOf(user))) ?? [];
+    return section.flatMap(([name, events]) => (isUser(name) ? events : []));
   }
 
   /** This program wrote the section, in the format that the header states, and its checksum has been verified. */

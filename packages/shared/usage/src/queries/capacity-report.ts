@@ -3,8 +3,10 @@ import { cutRows, figuresOf } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
+import { type PricedPast, pricedPast } from '../renewal/priced-past.ts';
 import { HeldBack } from '../time/held-back.ts';
 import type { Shift } from '../time/shifts.ts';
+import { termsIn } from '../tracking/policy-history.ts';
 import { Totals } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
 import { FewerSeatsByPool } from './fewer-seats.ts';
@@ -13,6 +15,8 @@ import type { SummaryQuery } from './usage-reader.ts';
 /** Answers `usageSummary` in one pass over records. `directoryReader` gives the same figures from its summaries. */
 export class CapacityReport {
   readonly span: TimeSpan;
+  /** The record's prices, for `advise`. Set by {@link CapacityReport.end}. */
+  pricedPast: PricedPast | undefined;
   readonly #query: SummaryQuery;
   readonly #tracker: Tracker;
   readonly #fewer: FewerSeatsByPool | undefined;
@@ -46,7 +50,10 @@ export class CapacityReport {
    */
   end(): Usage {
     this.#records.end();
-    const figures = figuresOf(this.#tracker.end(this.#query.nowMs), this.span, this.#query);
+    const tally = this.#tracker.end(this.#query.nowMs);
+    const terms = termsIn(tally.state);
+    const figures = figuresOf(tally, this.span, this.#query, terms);
+    this.pricedPast = pricedPast(tally.totals, terms, this.#query);
     this.#fewer?.addTo(figures);
     return this.#query.isWhole === true ? figures : cutRows(figures);
   }

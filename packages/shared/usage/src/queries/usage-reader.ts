@@ -17,11 +17,14 @@ export type SummaryQuery = Omit<Query<'usageSummary'>, 'verb'> &
     readonly nowMs: number;
     /** Returns all rows. Otherwise each list is cut at 2 000. */
     readonly isWhole?: boolean;
-    /** The prices by which costs are computed. */
+    /** The active prices. By default they are those of the record's newest policy. Earlier prices come from the record. */
     readonly prices?: PriceList | undefined;
+    /** The text of the newest policy, if there is no `inForce`. Without both, one in the newest file may be missed. */
+    readonly policy?: string | undefined;
   };
 /** The parameters of the query `usageTable`, and what {@link SummaryQuery} adds. */
-export type TableQuery = Omit<Query<'usageTable'>, 'verb'> & Pick<SummaryQuery, 'nowMs' | 'prices' | 'inForce'>;
+export type TableQuery = Omit<Query<'usageTable'>, 'verb'> &
+  Pick<SummaryQuery, 'nowMs' | 'prices' | 'policy' | 'inForce'>;
 /** The parameters of `GET /api/v1/usage/estimate`, and `nowMs` as in {@link SummaryQuery}. */
 export type EstimateQuery = Omit<Query<'usageEstimate'>, 'verb'> & RecordContext & { readonly nowMs: number };
 /** The parameters of `GET /api/v1/usage/curve`, and `nowMs` as in {@link SummaryQuery}. */

@@ -1,4 +1,5 @@
 import { sha256Hex, type UsageRecord, type UsageRecordHead } from '@lic/core';
+import { foldCase, keepsCase } from '@lic/core/internal';
 
 /** The hex digits of a pseudonym. With a million names, one report in a few hundred has a collision. */
 const pseudonymChars = 12;
@@ -11,19 +12,22 @@ export type UnchainedRecord = UsageRecordHead & UsageRecord;
 
 /**
  * Returns a function that replaces user and host names with pseudonyms derived from `secret`. It also removes the other
- * fields that may contain names, such as an administrator's notes and the text of the policy.
+ * fields that may contain names, such as an administrator's notes and the text of the policy. The spellings of a
+ * user get one pseudonym, unless the last policy that was passed says `ignoreCase: false`.
  *
  * @param secret Should be random and never stored, so that pseudonyms can't be computed from a list of names.
  */
 export function createMask(secret: string): (record: UnchainedRecord) => UnchainedRecord {
   const known = new Map<string, string>();
+  let ignoresCase = true;
   const pseudonym = (what: 'user' | 'host', name: string): string => {
-    const key = `${what}\n${name}`;
+    const key = `${what}\n${what === 'user' && ignoresCase ? foldCase(name) : name}`;
     const mask = known.get(key) ?? `${what}-${sha256Hex(`${secret}\n${key}`).slice(0, pseudonymChars)}`;
     known.set(key, mask);
     return mask;
   };
   return (record) => {
+    if (record.kind === 'policy' && typeof record.text === 'string') ignoresCase = !keepsCase(record.text);
     const shown = Object.fromEntries(Object.entries(record).filter(([name]) => !revealing.includes(name)));
     const user = 'user' in record ? { user: pseudonym('user', record.user ?? '') } : {};
     const from = record.kind === 'seatNamed' && 'from' in record ? { from: pseudonym('user', record.from ?? '') } : {};

@@ -2,8 +2,10 @@ import type { PriceList } from '@lic/core';
 import type { Advice, FeatureUse, Usage } from '@lic/protocol/api';
 import { lastDayBefore } from '../figures/expiries.ts';
 import { entryOf } from '../records/seat-records.ts';
+import { withPrices } from '../tracking/price-history.ts';
 import { centsPerMonth, costsOf, pricedCount, priceFor } from './costs.ts';
 import { licensedSpans } from './licensed-spans.ts';
+import type { PricedPast } from './priced-past.ts';
 import { type Evidence, isUnused, type Recommendation, recommend } from './recommend.ts';
 
 type Advised = Omit<FeatureUse, 'advice'> & { readonly advice: Omit<Advice, 'rank'> };
@@ -16,8 +18,14 @@ const renewalMs = 90 * dayMs;
  * Adds advice to each feature of a summary, and puts the earliest decisions first. With prices, it also adds costs.
  *
  * @param usage Must have all rows, and everybody's use.
+ * @param pricing With a report's `pricedPast`, costs use the prices of each time, and advice uses the newest. A list of
+ * prices applies to the whole period.
  */
-export function advise(usage: Usage, prices?: PriceList): Usage {
+export function advise(usage: Usage, pricing?: PricedPast | PriceList): Usage {
+  const past = pricing !== undefined && 'currency' in pricing ? throughout(pricing) : pricing;
+  const costs = past && costsOf(usage, past);
+  // All amounts of a summary are in the currency of its costs.
+  const prices = past?.prices?.currency === costs?.currency ? past?.prices : undefined;
   const evidenceOf = evidenceIn(usage);
   const features = usage.features
     .map((use): Advised => {
@@ -29,7 +37,11 @@ export function advise(usage: Usage, prices?: PriceList): Usage {
     })
     .sort(byUrgency)
     .map((use, rank) => ({ ...use, advice: { ...use.advice, rank } }));
-  return { ...usage, features, ...(prices && { costs: costsOf(usage, prices) }) };
+  return { ...usage, features, ...(costs && { costs }) };
+}
+
+function throughout(prices: PriceList): PricedPast {
+  return { prices, history: withPrices([], prices, 0) };
 }
 
 function evidenceIn({ features, denials, to }: Usage): (use: FeatureUse) => Evidence {

@@ -7,6 +7,8 @@ import { entryOf } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { apportion } from './apportion.ts';
 import { licensedSpans } from './licensed-spans.ts';
+import { type PricedSpan, PriceTimeline } from './price-timeline.ts';
+import type { DatedUnits, PricedPast } from './priced-past.ts';
 import { isUnused } from './recommend.ts';
 
 /** The price of a feature, if it is one that applies to its kind. */
@@ -19,53 +21,95 @@ export function priceFor(prices: PriceList | undefined, use: FeatureUse): Price 
 export const pricedCount = ({ kind }: FeatureUse, count: number | null): number =>
   count === null || kind === 'metered' ? 1 : count;
 
-export const centsPerMonth = ({ amount, per }: Price): number => (100 * amount) / (per === 'year' ? 12 : 1);
+export const centsPerMonth = ({ amount, per }: Pick<Price, 'amount' | 'per'>): number =>
+  (100 * amount) / (per === 'year' ? 12 : 1);
 
 /**
- * The costs of a summary that has all rows. Seats above the peak are unused, and the rest is split by seat hours or
- * units. Each feature is rounded once, and then split into whole cents.
+ * The costs of a summary that has all rows, at the prices of each time. Seats above the peak are unused, and the rest is
+ * split by seat hours or units. Each feature is rounded once, and then split into whole cents. Undefined if there are no
+ * prices.
  */
-export function costsOf(usage: Usage, prices: PriceList): Costs {
-  const span = { fromMs: Date.parse(usage.from ?? ''), toMs: Date.parse(usage.to ?? '') };
-  const months = monthsOf(span, new Zone(usage.zone));
-  const own = usage.features.filter(({ kind }) => kind !== 'covered');
-  const features = own.flatMap((use) => {
-    const price = priceFor(prices, use);
-    return price === undefined ? [] : [selectedPart(costOf(use, price, { months, toMs: span.toMs }), usage)];
+export function costsOf(usage: Usage, past: PricedPast): Costs | undefined {
+  const period = { fromMs: Date.parse(usage.from ?? ''), toMs: Date.parse(usage.to ?? '') };
+  const timeline = new PriceTimeline(past.history, period.toMs);
+  const months = monthsOf(period, new Zone(usage.zone));
+  const own = usage.features.filter(({ kind }) => kind !== 'covered').map((use) => ({ use, prices: timeline.of(use) }));
+  const isInPeriod = ({ fromMs, toMs }: TimeSpan) => !(toMs <= period.fromMs || fromMs > period.toMs);
+  const priced = own
+    .filter(({ prices }) => prices.some(isInPeriod))
+    .map(({ use, prices }) => ({
+      use,
+      ofTime: timeCost(use, prices, { months, toMs: period.toMs }),
+      charges: chargesOf(
+        past.unitsOf?.(use) ?? [{ atMs: 0, units: use.units?.used ?? 0, project: '', groups: [] }],
+        prices,
+      ),
+    }));
+  const currency = timeline.currency ?? past.prices?.currency;
+  if (currency === undefined || (priced.length === 0 && past.prices === undefined)) return undefined;
+  const features = priced.map(({ use: { feature, version }, ofTime, charges }) => {
+    const ofUnits = Math.round(Math.max(0, sum(charges.map(({ cents }) => cents))));
+    return selectedPart({ feature, version, cents: ofTime.cents + ofUnits, unusedCents: ofTime.unusedCents }, usage);
   });
   const used = new Map<string, number>();
   for (const { feature, cents, unusedCents } of features)
     used.set(feature, (used.get(feature) ?? 0) + cents - unusedCents);
+  const paidByTime = new Set(priced.flatMap(({ use, ofTime }) => (ofTime.cents > 0 ? use.feature : [])));
+  const paidByUnit = priced.filter(({ use }) => past.unitsOf !== undefined && !paidByTime.has(use.feature));
+  const payers = <Row extends Share>(rows: readonly Row[], nameOf: (row: Row) => string, namesOf: NamesOf) =>
+    payersOf(used, new Map([...weightsByUse(rows, nameOf), ...weightsByCharge(paidByUnit, namesOf)]));
+  const hasPrice = new Set(priced.map(({ use }) => use));
   return {
-    currency: prices.currency,
+    currency,
     cents: sum(features.map(({ cents }) => cents)),
     unusedCents: sum(features.map(({ unusedCents }) => unusedCents)),
     features: features.sort(byCents),
-    groups: payersOf(used, usage.groups, ({ group }) => group),
-    projects: payersOf(used, usage.projects, ({ project }) => project),
-    unpriced: own.filter((use) => !priceFor(prices, use)).map(({ feature, version }) => ({ feature, version })),
+    groups: payers(
+      usage.groups,
+      ({ group }) => group,
+      ({ groups }) => (groups.length === 0 ? [''] : groups),
+    ),
+    projects: payers(
+      usage.projects,
+      ({ project }) => project,
+      ({ project }) => [project],
+    ),
+    unpriced: own
+      .filter(({ use }) => !hasPrice.has(use))
+      .map(({ use: { feature, version } }) => ({ feature, version })),
   };
 }
 
-function costOf(
+/** The cost of the time for which a feature was licensed. */
+function timeCost(
   use: FeatureUse,
-  price: Price,
+  prices: readonly PricedSpan[],
   period: { readonly months: readonly TimeSpan[]; readonly toMs: number },
-) {
-  const { feature, version, named, units, peak } = use;
-  if (price.per === 'unit')
-    return { feature, version, cents: Math.round(100 * price.amount * Math.max(0, units?.used ?? 0)), unusedCents: 0 };
+): Pick<Costs, 'cents' | 'unusedCents'> {
+  const { named, peak } = use;
   const needed = isUnused(use) ? 0 : Math.max(1, peak, named === undefined ? 0 : named.owners - named.idle);
+  const parts = licensedSpans(use, period.toMs).flatMap((licensed) =>
+    prices
+      .filter(({ price }) => price.per !== 'unit')
+      .map(({ fromMs, toMs, price }) => {
+        const span = { fromMs: Math.max(fromMs, licensed.fromMs), toMs: Math.min(toMs, licensed.toMs) };
+        return { count: pricedCount(use, licensed.count), cents: monthsIn(span, period.months) * centsPerMonth(price) };
+      }),
+  );
   const centsAbove = (floor: number) =>
-    Math.round(
-      sum(
-        licensedSpans(use, period.toMs).map(
-          (span) =>
-            Math.max(0, pricedCount(use, span.count) - floor) * monthsIn(span, period.months) * centsPerMonth(price),
-        ),
-      ),
-    );
-  return { feature, version, cents: centsAbove(0), unusedCents: centsAbove(needed) };
+    Math.round(sum(parts.map(({ count, cents }) => Math.max(0, count - floor) * cents)));
+  return { cents: centsAbove(0), unusedCents: centsAbove(needed) };
+}
+
+/** Units with their cost. */
+type Charge = DatedUnits & { readonly cents: number };
+
+function chargesOf(all: Iterable<DatedUnits>, prices: readonly PricedSpan[]): readonly Charge[] {
+  if (!prices.some(({ price }) => price.per === 'unit')) return [];
+  return [...all].flatMap((dated) => {
+    const price = prices.find(({ fromMs, toMs }) => fromMs <= dated.atMs && dated.atMs < toMs)?.price;
+    return price?.per === 'unit' ? { ...dated, cents: 100 * price.amount * dated.units } : [];
+  });
 }
 
 /** A summary of some features of a suite or token pool has only their share of its cost. */
@@ -101,22 +145,40 @@ const monthsIn = (span: TimeSpan, months: readonly TimeSpan[]): number =>
 
 type Share = Pick<Usage['projects'][number], 'feature' | 'pool' | 'seatMs' | 'units' | 'grants'>;
 
-function payersOf<Row extends Share>(
-  used: ReadonlyMap<string, number>,
-  rows: readonly Row[],
-  nameOf: (row: Row) => string,
-): Costs['groups'] {
+/** The weight of each payer, by feature. */
+type Weights = ReadonlyMap<string, ReadonlyMap<string, number>>;
+type NamesOf = (charge: Charge) => readonly string[];
+
+function weightsByUse<Row extends Share>(rows: readonly Row[], nameOf: (row: Row) => string): Weights {
   const byPool = new Map<string, Map<string, number>>();
   for (const row of rows) {
     const weights = entryOf(byPool, row.pool ?? row.feature, () => new Map<string, number>());
     // A grant that lasted no time still says who needed the seat.
     const weight = Math.max(0, row.units ?? 0) + (row.seatMs || Math.sign(row.grants));
-    if (weight > 0) weights.set(nameOf(row), (weights.get(nameOf(row)) ?? 0) + weight);
+    weights.set(nameOf(row), (weights.get(nameOf(row)) ?? 0) + weight);
   }
+  return byPool;
+}
+
+/** Each payer pays for its own units at their price. */
+function weightsByCharge(all: readonly { use: FeatureUse; charges: readonly Charge[] }[], namesOf: NamesOf): Weights {
+  const byPool = new Map<string, Map<string, number>>();
+  for (const { use, charges } of all)
+    for (const charge of charges) {
+      const weights = entryOf(byPool, use.feature, () => new Map<string, number>());
+      const names = namesOf(charge);
+      for (const name of names) weights.set(name, (weights.get(name) ?? 0) + charge.cents / names.length);
+    }
+  return byPool;
+}
+
+function payersOf(used: ReadonlyMap<string, number>, byPool: Weights): Costs['groups'] {
   const payers = new Map<string, Costs['groups'][number]>();
   for (const [feature, total] of used) {
     if (total === 0) continue;
-    const known = [...(byPool.get(feature) ?? [])].sort(([a], [b]) => (a < b ? -1 : 1));
+    const known = [...(byPool.get(feature) ?? [])]
+      .filter(([, weight]) => weight > 0)
+      .sort(([a], [b]) => (a < b ? -1 : 1));
     const weights = known.length > 0 ? known : [['', 1] as const];
     const parts = apportion(
       total,

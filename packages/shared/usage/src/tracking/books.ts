@@ -1,3 +1,4 @@
+import { foldCase } from '@lic/core/internal';
 import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { entryOf } from '../records/seat-records.ts';
@@ -5,6 +6,7 @@ import { DirectoryMembers, type MembersRecord } from './directory-members.ts';
 import type { Gauge } from './gauge.ts';
 import { Gauges } from './gauges.ts';
 import { type LostTime, noLostTime } from './lost-time.ts';
+import { PolicyHistory } from './policy-history.ts';
 import { policyOf } from './terms.ts';
 import type { Person, Totals, Use } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
@@ -16,6 +18,7 @@ export type EventListener = (user: string, event: UserEvent) => void;
 export class Books {
   readonly gauges: Gauges;
   readonly members: DirectoryMembers;
+  readonly history: PolicyHistory;
   #policy: PolicyLookup | undefined;
   /** By user and project, under the present policy. Finding a person in the totals is slower. */
   readonly #people = new Map<string, Map<string, Person>>();
@@ -29,6 +32,7 @@ export class Books {
     this.gauges = new Gauges(state.gauges);
     this.members = new DirectoryMembers(state.members);
     this.lost = state.lost ?? noLostTime;
+    this.history = new PolicyHistory(state);
     this.setPolicy(state.policy);
   }
 
@@ -46,6 +50,9 @@ export class Books {
     this.#policy = this.#policy?.with(this.members.lookup);
     this.#people.clear();
   }
+
+  /** The form of a name that is equal for all spellings of a user, under the present policy. */
+  readonly userKey = (user: string): string => this.#policy?.folded(user) ?? foldCase(user);
 
   personOf(user: string, project = ''): Person | undefined {
     const { totals } = this;

@@ -6,8 +6,9 @@ import type { Gauge } from './gauge.ts';
 import { seatsOf } from './holdings.ts';
 import { type LostTime, stamped } from './lost-time.ts';
 import { addTo, type Shortfall } from './needs.ts';
+import { pricedSinceMs } from './price-history.ts';
 import { type Payer, Refunds } from './refunds.ts';
-import { addDenials, addHost } from './totals.ts';
+import { addDenials, addHost, addUnits } from './totals.ts';
 import type { QueuedRecord, TrackerState } from './tracker-state.ts';
 import type { Unmet } from './unmet-demand.ts';
 
@@ -66,7 +67,8 @@ export class DemandTracker {
     const { pool } = gauge;
     const { lost } = this.#books;
     const { need, endMs } =
-      pool.unmet.take(clientOf(record, pool), atMs) ?? addShortRequest(record, gauge, { atMs, lost });
+      pool.unmet.take(clientOf(this.#folded(record), pool), atMs) ??
+      addShortRequest(this.#folded(record), gauge, { atMs, lost });
     // The count may have risen since the first attempt.
     const lacking = Math.max(1, need - capacityOf(pool));
     const shortfall = { need: capacityOf(pool) + lacking, lacking };
@@ -90,7 +92,7 @@ export class DemandTracker {
       return;
     }
     if (takesNoSeat) return;
-    const earlier = pool.unmet.take(clientOf(record, pool), atMs);
+    const earlier = pool.unmet.take(clientOf(this.#folded(record), pool), atMs);
     if (earlier !== undefined) pool.unmet.grantLate(record.grant, seatsOf(record), atMs);
     if (pool.totals === undefined) return;
     if (earlier === undefined) pool.totals.needs.addRequest(record.inUse, seatsOf(record), atMs);
@@ -120,7 +122,7 @@ export class DemandTracker {
     this.endWait(place, why, atMs, at);
     if (entry !== undefined) {
       const { record, gauge, shortfall, endMs } = entry;
-      gauge.pool.unmet.deny(clientOf(record, gauge.pool), { need: shortfall.need, endMs }, atMs);
+      gauge.pool.unmet.deny(clientOf(this.#folded(record), gauge.pool), { need: shortfall.need, endMs }, atMs);
     }
     if (code !== undefined) this.deny({ at, code, feature, version, count, user, host }, atMs, entry);
   }
@@ -142,7 +144,7 @@ export class DemandTracker {
   consume(record: Kind<'consumed'> & Placement, atMs: number): void {
     const { at, feature, version, count, user, host, left, writtenMs } = record;
     const gauge = this.#books.gauges.meter({ feature, version }, atMs);
-    this.#addUnits(gauge, count, record, atMs);
+    this.#addUnits(gauge, { count, consumedMs: atMs }, record, atMs);
     gauge.usedMs = atMs;
     const { licensed } = gauge.count;
     // `left` also covers records that are missing, but it stays 0 in an overdraft.
@@ -159,7 +161,8 @@ export class DemandTracker {
   giveBack(record: Kind<'unconsumed'>, atMs: number): void {
     const { feature, version, count } = record;
     const gauge = this.#books.gauges.meter({ feature, version }, atMs);
-    this.#addUnits(gauge, -count, this.#refunds.payerOf(record, atMs), atMs);
+    const consumedMs = Math.min(Date.parse(record.since ?? '') || atMs, atMs);
+    this.#addUnits(gauge, { count: -count, consumedMs }, this.#refunds.payerOf(record, atMs), atMs);
   }
 
   end(atMs: number): void {
@@ -187,10 +190,16 @@ export class DemandTracker {
       one.advanceTo(atMs);
       if (one.series !== undefined) one.series.at(atMs).denied += times;
     }
-    const { need } = waited?.shortfall ?? deniedRequest(denial, gauge, { atMs, lost: this.#books.lost });
+    const { need } = waited?.shortfall ?? deniedRequest(this.#folded(denial), gauge, { atMs, lost: this.#books.lost });
     if (pool.totals !== undefined) addTo(pool.totals.needs.denials, need, times);
     pool.note(atMs, need);
     return need;
+  }
+
+  /** The request under the name that is equal for all spellings of its user. */
+  #folded<Request extends { readonly user: string }>(request: Request): Request {
+    const user = this.#books.userKey(request.user);
+    return user === request.user ? request : { ...request, user };
   }
 
   #wanted({ feature, version }: Pick<Denial, 'feature' | 'version'>, atMs: number): Gauge {
@@ -209,14 +218,19 @@ export class DemandTracker {
     return entry;
   }
 
-  #addUnits(gauge: Gauge, count: number, payer: Payer, atMs: number): void {
+  #addUnits(
+    gauge: Gauge,
+    { count, consumedMs }: Record<'count' | 'consumedMs', number>,
+    payer: Payer,
+    atMs: number,
+  ): void {
     gauge.advanceTo(atMs);
     if (gauge.terms.per !== undefined) gauge.level = Math.max(0, gauge.level + count);
     if (gauge.series !== undefined) gauge.series.at(atMs).units += count;
     const { user, project = '', groups } = payer;
     const person = groups ? this.#books.totals?.person(user, project, groups) : this.#books.personOf(user, project);
     const use = person && gauge.totals?.useOf(person);
-    if (use !== undefined) use.units += count;
+    if (use !== undefined) addUnits(use, pricedSinceMs(this.#books.history.prices, consumedMs), count);
   }
 }
 

@@ -16,6 +16,8 @@ export type HeldRecord = Extract<SeatRecord, { kind: 'granted' | 'borrowed' | 'l
 export interface Holding {
   readonly record: HeldRecord;
   readonly gauge: Gauge;
+  /** The name that is equal for all spellings of its user. */
+  readonly user: string;
   /** Where its time is counted; undefined before the time of the report. */
   use: Use | undefined;
   /** Its share of the pool's seats. */
@@ -44,6 +46,11 @@ const isJob = ({ kind, share }: HeldRecord): boolean => kind === 'granted' && sh
 export class Holdings {
   readonly #byId = new Map<string, Holding>();
   readonly #shares = new Map<string, Set<Holding>>();
+  readonly #userKey: (user: string) => string;
+
+  constructor(userKey: (user: string) => string) {
+    this.#userKey = userKey;
+  }
 
   /** In the order of their records. */
   get all(): readonly Holding[] {
@@ -55,9 +62,10 @@ export class Holdings {
     gauge.advanceTo(atMs);
     const { shareClockMs: clockMs, shortages, stalledMs } = gauge.pool;
     const countedMs = atMs + stalledMs;
-    const holding = { record, gauge, use, seats: 0, level: 0, countedMs, clockMs, shortages: shortages.length };
+    const user = this.#userKey(record.user);
+    const holding = { record, gauge, user, use, seats: 0, level: 0, countedMs, clockMs, shortages: shortages.length };
     this.#byId.set(idOf(record), holding);
-    if (isJob(record)) gauge.pool.parallelJobs.count(record, 1);
+    if (isJob(record)) gauge.pool.parallelJobs.count({ user, host: record.host }, 1);
     if (record.share === undefined)
       resize(holding, seatsOf(record), record.kind === 'lingering' ? 0 : record.count, atMs);
     else split(entryOf(this.#shares, record.share, () => new Set()).add(holding), atMs);
@@ -75,7 +83,8 @@ export class Holdings {
     const holding = this.#byId.get(id);
     if (holding === undefined) return undefined;
     this.#byId.delete(id);
-    if (isJob(holding.record)) holding.gauge.pool.parallelJobs.count(holding.record, -1);
+    if (isJob(holding.record))
+      holding.gauge.pool.parallelJobs.count({ user: holding.user, host: holding.record.host }, -1);
     resize(holding, 0, 0, atMs);
     const { share } = holding.record;
     if (share === undefined) return holding;
@@ -119,11 +128,11 @@ export function settle(holding: Holding, atMs: number): void {
   holding.clockMs = gauge.pool.shareClockMs;
 }
 
-function noteIfLong({ record, gauge, shortages }: Holding): void {
+function noteIfLong({ record, gauge, shortages, user: holder }: Holding): void {
   if (record.kind === 'lingering' || 'booked' in record) return;
   const { grant, user, kind, at, lostAtMs = 0 } = record;
   const [sinceMs, isBorrow] = [Date.parse(at), kind === 'borrowed'];
-  const blocked = gauge.pool.shortages.ofOthers(user, shortages, { sinceMs, isBorrow, lostAtMs });
+  const blocked = gauge.pool.shortages.ofOthers(holder, shortages, { sinceMs, isBorrow, lostAtMs });
   if (blocked !== undefined) gauge.totals?.noteLongHold({ grant, user, isBorrow, sinceMs, ...blocked });
 }
 

@@ -1,7 +1,7 @@
 import { compareVersions } from '@lic/core';
 import type { StoredGauge } from './gauges.ts';
 import { isVersion, rowKey, servingRows } from './terms.ts';
-import { addDenials, addHost, hostsOf, type RowTotals, type Totals } from './totals.ts';
+import { addUse, type RowTotals, type Totals } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
 
 /**
@@ -52,14 +52,7 @@ function joinRows(totals: Totals, row: RowTotals, into: RowTotals): void {
   into.add(row);
   into.needs.add(row.needs.store());
   into.series.unshift(...row.series);
-  for (const [person, use] of row.uses) {
-    const sum = into.useOf(person);
-    for (const field of ['seatMs', 'heldMs', 'grants', 'units', 'waits', 'waitedMs'] as const) sum[field] += use[field];
-    sum.longestMs = Math.max(sum.longestMs, use.longestMs);
-    sum.need = Math.max(sum.need, use.need);
-    for (const host of hostsOf(use)) addHost(sum, host);
-    for (const [code, times] of use.denials ?? []) addDenials(sum, code, times);
-  }
+  for (const [person, use] of row.uses) addUse(into.useOf(person), use);
   for (const [at, grant] of totals.crossing.entries())
     if (grant.row === row) totals.crossing[at] = { ...grant, row: into };
   totals.rows.delete(row.key);

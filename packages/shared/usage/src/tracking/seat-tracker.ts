@@ -13,7 +13,7 @@ type EndRecord = Extract<SeatRecord, { kind: 'ended' | 'borrowEnded' }>;
 /** Follows the records of grants, borrows and lingering seats. */
 export class SeatTracker {
   readonly #books: Books;
-  readonly #holdings = new Holdings();
+  readonly #holdings: Holdings;
   /** The record of lingering seats follows that of their grant's end, and names only the pool. */
   #lastEnded: HeldRecord | undefined;
   /** The hold of that grant, if it was added to the hold times of its row. */
@@ -22,6 +22,7 @@ export class SeatTracker {
 
   constructor(books: Books, { held, last, gapMs }: TrackerState) {
     this.#books = books;
+    this.#holdings = new Holdings(books.userKey);
     this.gapMs = gapMs;
     const atMs = last?.atMs ?? 0;
     for (const gauge of books.gauges.all) if (gauge.pool !== gauge) gauge.level = 0;
@@ -172,7 +173,10 @@ export class SeatTracker {
     this.#hold(held, this.#books.gauges.of(held, atMs), atMs);
   }
 
-  #move({ grant, feature, version, count, takes, seats }: SeatRecord, atMs: number): void {
+  #move(
+    { grant, feature, version, count, takes, seats, share }: Extract<SeatRecord, { kind: 'movedIn' }>,
+    atMs: number,
+  ): void {
     const before = (this.#holdings.remove(grant, atMs) ?? this.#holdings.remove(lingerId(grant), atMs))?.record;
     if (before === undefined) return;
     const pool = takes ?? { feature, version, count };
@@ -181,6 +185,7 @@ export class SeatTracker {
       seats,
       ...(before.feature === feature && { version }),
       ...(before.takes && { takes: pool }),
+      ...(share && { share }),
     };
     this.#hold(held, this.#books.gauges.of(held, atMs), atMs);
   }

@@ -6,6 +6,7 @@ import type { RowId } from './terms.ts';
 import {
   addDenials,
   addHost,
+  addUnits,
   type EndedGrant,
   hostsOf,
   type Person,
@@ -65,12 +66,14 @@ export function storeTotals(totals: Totals): StoredTotals {
   for (const row of all) {
     numbers.put(row.uses.size);
     for (const [person, use] of row.uses) {
-      const { seatMs, heldMs, grants, longestMs, units, waits, waitedMs, need, denials } = use;
+      const { seatMs, heldMs, grants, longestMs, datedUnits, waits, waitedMs, need, denials } = use;
       const [hosts, wholeMs] = [hostsOf(use), Math.floor(seatMs)];
       const share = [wholeMs, (seatMs - wholeMs) * partsPerMs, heldMs - wholeMs];
-      for (const value of [people.of(person), ...share, grants, longestMs, units, waits, waitedMs, need, hosts.length])
+      for (const value of [people.of(person), ...share, grants, longestMs, waits, waitedMs, need, hosts.length])
         numbers.put(value);
       for (const host of hosts) numbers.put(texts.of(host));
+      numbers.put(datedUnits?.size ?? 0);
+      for (const dated of datedUnits ?? []) for (const value of dated) numbers.put(value);
       numbers.put(denials?.size ?? 0);
       for (const [code, times] of denials ?? []) for (const value of [texts.of(code), times]) numbers.put(value);
     }
@@ -145,11 +148,11 @@ function addUses(row: RowTotals, numbers: VarintReader, people: readonly Person[
     use.heldMs += wholeMs + numbers.next();
     use.grants += numbers.next();
     use.longestMs = Math.max(use.longestMs, numbers.next());
-    use.units += numbers.next();
     use.waits += numbers.next();
     use.waitedMs += numbers.next();
     use.need = Math.max(use.need, numbers.next());
     for (let hosts = numbers.next(); hosts > 0; hosts--) addHost(use, texts[numbers.next()]!);
+    for (let dates = numbers.next(); dates > 0; dates--) addUnits(use, numbers.next(), numbers.next());
     for (let codes = numbers.next(); codes > 0; codes--) addDenials(use, texts[numbers.next()]!, numbers.next());
   }
 }

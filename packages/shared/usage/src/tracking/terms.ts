@@ -1,5 +1,5 @@
 import { compareVersions, type Period, parseLicense, type SeatTimeline, seatTimelines } from '@lic/core';
-import { licensesInForce, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
+import { licensesInForce, poolKey, unpackFeatures, versionSchema, withDefaultCase } from '@lic/core/internal';
 import { PolicyLookup, parsePolicy } from '@lic/core/internal/policy-text';
 import type { FeatureKind } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
@@ -90,7 +90,7 @@ export function servingRows(
 }
 
 /** Undefined if the text can't be read, as in a masked record. */
-export const policyOf = lastResult((text: string) => new PolicyLookup(parsePolicy(text)));
+export const policyOf = lastResult((text: string) => new PolicyLookup(withDefaultCase(parsePolicy(text), text)));
 
 /** Remembers the last result, since the files of a record have the same license and policy for months. */
 function lastResult<Text, Result>(read: (text: Text) => Result): (text: Text | undefined) => Result | undefined {

@@ -38,6 +38,8 @@ export interface Use {
   grants: number;
   longestMs: number;
   units: number;
+  /** The same units by `pricedSinceMs` of their consumption. */
+  datedUnits: Map<number, number> | undefined;
   waits: number;
   waitedMs: number;
   /** The highest need of the person's requests: see {@link Needs}. */
@@ -144,6 +146,7 @@ const unused = (): Use => ({
   grants: 0,
   longestMs: 0,
   units: 0,
+  datedUnits: undefined,
   waits: 0,
   waitedMs: 0,
   need: 0,
@@ -165,6 +168,22 @@ export const hostsOf = ({ host, otherHosts }: Use): readonly string[] =>
 export function addDenials(use: Use, code: string, times: number): void {
   use.denials ??= new Map();
   use.denials.set(code, (use.denials.get(code) ?? 0) + times);
+}
+
+export function addUnits(use: Use, sinceMs: number, units: number): void {
+  use.units += units;
+  use.datedUnits ??= new Map();
+  use.datedUnits.set(sinceMs, (use.datedUnits.get(sinceMs) ?? 0) + units);
+}
+
+/** Adds one use to another. */
+export function addUse(sum: Use, use: Use): void {
+  for (const field of ['seatMs', 'heldMs', 'grants', 'waits', 'waitedMs'] as const) sum[field] += use[field];
+  sum.longestMs = Math.max(sum.longestMs, use.longestMs);
+  sum.need = Math.max(sum.need, use.need);
+  for (const [sinceMs, units] of use.datedUnits ?? []) addUnits(sum, sinceMs, units);
+  for (const host of hostsOf(use)) addHost(sum, host);
+  for (const [code, times] of use.denials ?? []) addDenials(sum, code, times);
 }
 
 /** A grant that has ended. */

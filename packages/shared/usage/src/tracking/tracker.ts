@@ -79,6 +79,7 @@ export class Tracker {
 
   take(record: PlacedRecord): void {
     const placedMs = Date.parse(record.at);
+    if (record.kind === 'policy' && !Number.isNaN(placedMs)) this.#books.history.take(record.text, placedMs);
     if (Number.isNaN(placedMs) || this.#isPast) return;
     if (this.#atMs === undefined) this.#begin(placedMs);
     else if (record.after !== undefined && record.n > this.#n + 1) this.#skipGap(record.n, this.#atMs, placedMs);
@@ -115,6 +116,7 @@ export class Tracker {
       gapMs: this.#seats.gapMs,
       licenses: this.#licenses,
       policy: this.#policy,
+      ...this.#books.history.store(this.#policy),
       members: this.#books.members.store(),
       gauges: gauges.store(atMs),
       held: this.#seats.held,

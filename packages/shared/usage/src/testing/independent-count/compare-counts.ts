@@ -127,7 +127,7 @@ function sheetOf(usage: Usage): FigureSheet {
     // A feature that was not licensed in the period need not be listed, although its seats keep their owners.
     const named = use.counts.some((count) => count.licensed !== 0) ? use.named : undefined;
     sheet.add(key, { owners: named?.owners, idle: named?.idle });
-    for (const owner of named?.idleOwners ?? []) sheet.add(key, { [`idle ${owner}`]: 1 });
+    for (const owner of named?.idleOwners ?? []) sheet.add(key, { [`idle ${owner.toLowerCase()}`]: 1 });
     for (const [cause, denied] of Object.entries(use.denied))
       sheet.add(key, { [`denials for ${cause}`]: denied.times, [`people denied for ${cause}`]: denied.people });
     for (const [index, { from, licensed: count }] of use.counts.entries())
@@ -143,7 +143,7 @@ function sheetOf(usage: Usage): FigureSheet {
     { feature, pool = 'itself', seatMs, units, grants }: Usage['users' | 'projects'][number],
     heldMs = 0,
   ) => sheet.add(`${who}, ${feature} in ${pool}`, { seatMs, units, grants, heldMs });
-  for (const share of usage.users) add(`user ${share.user}`, share, share.heldMs);
+  for (const share of usage.users) add(`user ${share.user.toLowerCase()}`, share, share.heldMs);
   for (const share of usage.projects) add(`project ${share.project}`, share);
   for (const { group, ...share } of usage.groups) add(`group ${group}`, { ...share, project: '' });
   for (const { feature, code, times, users: people } of usage.denials)

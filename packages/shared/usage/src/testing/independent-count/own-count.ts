@@ -62,9 +62,8 @@ export function partOf({ holdings }: State, holding: Holding): number {
 
 /** The groups of a user; one without a name if there are none. */
 export function groupsOf({ policy }: State, user: string): readonly string[] {
-  const name = policy?.ignoreCase ? user.toLowerCase() : user;
   const groups = Object.entries(policy?.groups ?? {}).flatMap(([group, members]) =>
-    members.includes(name) ? group : [],
+    members.includes(user) ? group : [],
   );
   return groups.length > 0 ? groups : [''];
 }

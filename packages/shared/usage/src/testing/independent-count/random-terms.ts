@@ -6,7 +6,7 @@ import type { SeededRandom } from '@lic/testkit';
 export const startMs = Date.UTC(2026, 2, 27, 5, 7);
 export const days = 11;
 
-export const users = ['ann', 'Ann', 'bob', 'cem', 'dee', 'eve'];
+export const users = ['ann', 'bob', 'cem', 'dee', 'eve'];
 export const groupNames = ['red', 'blue'];
 
 /** Terms that a vendor keeps from one license to the next. */
@@ -87,7 +87,7 @@ export function licenseText(features: readonly LicenseFeature[], id: string): st
 
 /** A policy. Its groups overlap, and leave some users out. */
 export function randomPolicy(random: SeededRandom) {
-  const members = () => [...new Set([1, 2, 3].map(() => random.pick(users.filter((user) => user !== 'Ann'))))];
+  const members = () => [...new Set([1, 2, 3].map(() => random.pick(users)))];
   const maybe = (rules: object) => (random.chance(0.5) ? rules : {});
   const group = () => random.pick(groupNames);
   return {

@@ -85,7 +85,13 @@ export class SimulatedSite {
     const { user, host, project, ...what } = wanted;
     const session = String(this.#serial++).padStart(22, '0');
     this.#sessions.set(session, wanted);
-    const opening = { secretHash: anyHash, user, host, ...(project && { project }) };
+    // One machine reports names in upper case.
+    const opening = {
+      secretHash: anyHash,
+      user: host === 'ws2' ? user.toUpperCase() : user,
+      host,
+      ...(project && { project }),
+    };
     return { ...what, session, seq: 1, awaited: 1, attempt: 1, epoch: 0, opening };
   }
 
