@@ -24,6 +24,9 @@ describe('prices in a policy', () => {
     [policyWith('cad: { perYear: .nan }'), 'line 5: expected an amount'],
     [policyWith('cad: { perYear: 1000000001 }'), 'line 5: expected an amount'],
     [policyWith('cad: { perYear: $5 }'), 'line 5: expected an amount'],
+    [policyWith('cad: { perYear: 1, from: 2027-02-30 }'), 'line 5: expected the day from which'],
+    [policyWith('cad: { perYear: 1, from: 1.2.2027 }'), 'line 5: expected the day from which'],
+    [policyWith('cad: { from: 2027-02-01 }'), 'line 5: expected one of perYear'],
     [policyWith('cad v12: { perYear: 1 }'), 'line 5: expected a feature, or a feature and its version'],
     [
       policyWith('cad: { perYear: 1 }').replace('EUR', 'euro'),

@@ -67,7 +67,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         const pools = new FewerSeatsByPool(span, fewer);
         const features = figures.pools.map(({ feature }) => feature);
         await reader.replay({ span, features, inForce }, (record) => pools.take(record));
-        pools.addTo(figures);
+        pools.addTo(figures, terms.userKey);
       }
       const past = pricedPast(counted.totals, terms, query);
       const advised =

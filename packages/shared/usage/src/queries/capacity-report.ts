@@ -54,7 +54,7 @@ export class CapacityReport {
     const terms = termsIn(tally.state);
     const figures = figuresOf(tally, this.span, this.#query, terms);
     this.pricedPast = pricedPast(tally.totals, terms, this.#query);
-    this.#fewer?.addTo(figures);
+    this.#fewer?.addTo(figures, terms.userKey);
     return this.#query.isWhole === true ? figures : cutRows(figures);
   }
 }

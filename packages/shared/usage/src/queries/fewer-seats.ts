@@ -41,10 +41,10 @@ export class FewerSeatsByPool {
   }
 
   /** Sets `fewer` of each counted pool. Call it once, after the last record. */
-  addTo({ pools, to }: Pick<Usage, 'pools' | 'to'>): void {
+  addTo({ pools, to }: Pick<Usage, 'pools' | 'to'>, userKey?: (user: string) => string): void {
     for (const pool of pools) {
       if (pool.seats === null) continue;
-      const replayed = this.#pools.get(poolKey(pool))?.end(to === null ? 0 : Date.parse(to));
+      const replayed = this.#pools.get(poolKey(pool))?.end(to === null ? 0 : Date.parse(to), userKey);
       const { people = 0, waits: checkouts = 0, waitedMs = 0, longestMs = 0 } = replayed ?? {};
       pool.fewer = { seats: Math.max(0, pool.seats - this.#fewer), people, checkouts, waitedMs, longestMs };
     }

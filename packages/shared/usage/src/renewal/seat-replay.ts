@@ -130,10 +130,10 @@ export class SeatReplay {
   }
 
   /** Ends the waits that still last. */
-  end(atMs: number) {
+  end(atMs: number, userKey = (user: string) => user) {
     this.#advanceTo(atMs);
     for (const wait of [...this.#delayed.values(), ...this.#queue.values()]) this.#countWait(wait, atMs);
-    return { people: this.#people.size, ...this.#totals };
+    return { people: new Set([...this.#people].map(userKey)).size, ...this.#totals };
   }
 
   #advanceTo(atMs: number): void {

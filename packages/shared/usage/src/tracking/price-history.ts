@@ -1,4 +1,5 @@
 import type { Price, PriceList } from '@lic/core';
+import { poolKey } from '@lic/core/internal';
 import { dayMs } from '@lic/interfaces/internal';
 
 /** A price that a policy has set, changed or removed. It is plain JSON. */
@@ -12,9 +13,9 @@ export interface PriceChange extends Pick<Price, 'feature' | 'version'> {
 /** All changes of prices, in the order of their policies. */
 export type PriceHistory = readonly PriceChange[];
 
-/** The name of a price in the policy. */
+/** One key for a price, however its version is spelled. */
 export const priceKey = ({ feature, version }: Pick<Price, 'feature' | 'version'>): string =>
-  version === undefined ? feature : `${feature} ${version}`;
+  version === undefined ? feature : poolKey(feature, version);
 
 /** Adds the prices of a policy, as far as they differ from the last ones. */
 export function withPrices(history: PriceHistory, list: PriceList | undefined, atMs: number): PriceHistory {
