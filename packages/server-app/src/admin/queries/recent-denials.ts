@@ -22,7 +22,8 @@ export class RecentDenials {
 
   applied({ events, reply }: LedgerResult): void {
     for (const event of events) {
-      if (event.kind === 'denied') {
+      if (event.kind === 'timeReset') this.#redate();
+      else if (event.kind === 'denied') {
         // A command also reports the repeats of earlier denials, which its reply is not about.
         const isReplied =
           reply.kind === 'denied' && reply.denial.code === event.code && reply.denial.feature === event.feature;
@@ -53,6 +54,13 @@ export class RecentDenials {
       advice: denialCodes[denial.code].explanation,
     }));
     return { rows: shown, total };
+  }
+
+  /** No denial stays dated in a time that was undone. */
+  #redate(): void {
+    const nowMs = this.#ledger.summary().licenseTimeMs;
+    for (const [key, denial] of this.#denials)
+      if (denial.atMs > nowMs) this.#denials.set(key, { ...denial, atMs: nowMs });
   }
 
   #add({ feature, count, user, host, code }: DeniedRequest, more: number, denial: Denial | undefined): void {

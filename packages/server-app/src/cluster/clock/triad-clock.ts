@@ -169,7 +169,8 @@ class ExchangedClock implements TriadClock {
     const appliedMs = this.#applied().licenseTimeMs;
     const last = this.#lastStamp;
     // Many commands are stamped within a millisecond: the last stamp is used again, unless a later one was applied.
-    if (runtime.monotonic() - last.atMs < 1 && last.ms >= appliedMs && appliedMs > 0) return last.ms;
+    const isFresh = runtime.monotonic() - last.atMs < 1 && last.ms >= appliedMs;
+    if (isFresh && this.#state.start === 'over') return last.ms;
     return this.#decide().stampMs;
   }
 

@@ -131,6 +131,16 @@ export class FailbackController extends PeriodicTask {
     this.transfers.resetHealth();
   }
 
+  /** Called when license time was set back. No change of the leader stays dated in the wrong time. */
+  timeWasReset(): void {
+    const { runtime, clock } = this.#parts;
+    const nowMs = Math.max(runtime.now(), clock.agreedMs() ?? 0);
+    const redated = <Change extends { readonly since: string }>(change: Change): Change =>
+      Date.parse(change.since) > nowMs ? { ...change, since: new Date(nowMs).toISOString() } : change;
+    this.gained &&= redated(this.gained);
+    this.history.changes = this.history.changes.map(redated);
+  }
+
   #noteGain(announced: string | undefined): void {
     const { runtime, roster, consensus, self } = this.#parts;
     const from = this.#predecessor;

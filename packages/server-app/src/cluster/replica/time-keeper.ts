@@ -17,7 +17,7 @@ interface TimeKeeperParts extends Pick<ServerContext, 'runtime' | 'logger' | 'le
 export const keeperLimits = {
   /** License time and served time may differ by this much before the log says so, ms. */
   divergenceMsMax: 1_000,
-  /** While seats are held, the leader logs that it runs if it has proposed nothing for this long, ms. */
+  /** While seats are held, the leader logs that it runs if the usage record has not grown for this long, ms. */
   quietMsMax: 180_000,
   pollMs: 60_000,
   /** How long a stopping leader waits for its last `clock` command, ms. */
@@ -41,6 +41,8 @@ export class TimeKeeper {
   readonly #served: ServedTime;
   /** The instant at which the last command was applied here. A new leader continues from it. */
   #applied: TimeMark;
+  /** The served time at which the usage record last grew. */
+  #recordedMs = 0;
   /** Undefined unless this server leads. */
   #position: Position | undefined;
   #isResetting = false;
@@ -55,9 +57,10 @@ export class TimeKeeper {
     clock.onChange(() => this.#check());
   }
 
-  /** Called when a command or a snapshot was applied. */
-  applied(): void {
+  /** Called when a command was applied, with its result, or a snapshot. */
+  applied(result?: Pick<LedgerResult, 'lines'>): void {
     this.#applied = this.#markAt(this.#parts.ledger.summary().licenseTimeMs);
+    if (result !== undefined && result.lines.length > 0) this.#recordedMs = this.#applied.servedMs;
   }
 
   /** This server has become the leader. A clock that is held lets nothing diverge until {@link caughtUp}. */
@@ -139,13 +142,15 @@ export class TimeKeeper {
       );
       return;
     }
-    const { timeSteps } = ledger.summary();
+    const { timeSteps, sessions } = ledger.summary();
     if (timeSteps.provisional !== null) this.#undoIfReturned();
     const now = this.#markAt(clock.stampMs());
     if (divergence(this.#position.told, now).isStep) this.stamp('clock');
     else {
       clock.stamped();
-      if (areSeatsHeld(ledger)) void this.#tellAfterQuiet(keeperLimits.quietMsMax);
+      // The record of a hosted server must not depend on whether it sleeps while seats linger.
+      const maySleep = clock.holdAt !== undefined && sessions === 0;
+      if (!maySleep && areSeatsHeld(ledger)) void this.#tellAfterQuiet(keeperLimits.quietMsMax);
     }
   }
 
@@ -156,7 +161,7 @@ export class TimeKeeper {
   async #tellAfterQuiet(quietMs: number, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#parts;
     const now = this.#markAt(clock.stampMs());
-    if (this.#position === undefined || now.servedMs - this.#position.last.servedMs < quietMs) return;
+    if (this.#position === undefined || now.servedMs - this.#recordedMs < quietMs) return;
     await this.#tell(now, divergence(this.#position.told, now).isStep ? clock.stamped() : undefined, signal);
   }
 

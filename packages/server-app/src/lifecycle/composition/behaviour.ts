@@ -43,7 +43,7 @@ export interface Behaviour extends Pick<ServerContext, 'limitKeyOf' | 'adminHook
 
   readonly userVerbs: UserVerbs;
   /** Further notices for the status. */
-  notices(): readonly Notice[];
+  notices(context: Pick<ServerContext, 'clock'>): readonly Notice[];
   /** The status's advice on the log; undefined if its readers don't run that log. */
   adviceOnLog(rules: LogRules): LogRules['adviceOn'] | undefined;
   /** Throws if callers may not be given this report. */

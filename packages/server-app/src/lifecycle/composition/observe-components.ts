@@ -26,7 +26,7 @@ export function composeObserve({ options, behaviour, transports, context, server
     notices: () => [
       ...relayWatch.notices(server().hub.relayed(choosesServer)),
       ...demand.notices(),
-      ...behaviour.notices(),
+      ...behaviour.notices(context),
     ],
     adviceFor: (notice) => options.adviceFor?.(notice),
     areNamesPublic: options.areNamesPublic,

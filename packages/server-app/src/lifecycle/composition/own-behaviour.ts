@@ -1,6 +1,7 @@
 import { errorMessage, LicError } from '@lic/interfaces';
 import { refusedUserVerbs } from '../../admin/verbs/refused-user-verbs.ts';
 import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
+import { clockNotices } from '../../observe/watchers/clock-notices.ts';
 import type { Behaviour } from './behaviour.ts';
 
 /** Clients repeat a request through another server after so many peer rounds (`lan`: 250 ms, `wan`: 1 s). */
@@ -51,6 +52,6 @@ export const ownBehaviour = {
     },
   },
   userVerbs: refusedUserVerbs,
-  notices: () => [],
+  notices: ({ clock }) => clockNotices(clock),
   adviceOnLog: (rules) => rules.adviceOn,
 } satisfies Behaviour;

@@ -32,7 +32,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
   return createLedgerStateMachine(ledger, logger, {
     onApplied: (result, index, command) => {
       const { demand, queries, endingAges, member } = server();
-      member?.timeKeeper.applied();
+      member?.timeKeeper.applied(result);
       const { events, lines } = result;
       usage?.add(lines);
       for (const event of events) {
@@ -40,6 +40,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         endingAges.applied(event, index);
         if (kind === 'denied') demand.denied(event);
         if (kind === 'licenseInstalled') followLicense();
+        if (kind === 'timeReset') member?.failback.timeWasReset();
         if (kind === 'incident') member?.refusedLeaps.recorded(event);
         if (kind === 'drainChanged' || kind === 'yieldChanged' || kind === 'recovered') status.changed();
       }

@@ -6,7 +6,6 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
-import { clockNotices } from '../watchers/clock-notices.ts';
 import { historyFacts, notFollowingNotices } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
@@ -72,7 +71,7 @@ function causeOfQuotedError(trouble: string): Cause<TroubleCode> {
 }
 
 async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
-  const { license, clock, peers, roster } = parts;
-  const notices = [...(await license.notices()), ...notFollowingNotices(parts), ...clockNotices(clock)];
+  const { license, peers, roster } = parts;
+  const notices = [...(await license.notices()), ...notFollowingNotices(parts)];
   return [...notices, ...refusalNotices(peers.refusals(), roster, peers)];
 }

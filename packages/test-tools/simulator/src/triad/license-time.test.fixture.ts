@@ -61,7 +61,7 @@ export class Site {
   async notices(): Promise<string[]> {
     const { noticeDetails } = await this.cluster.status(await this.cluster.leader());
     const ofTime = noticeDetails.filter(({ code }) => code.startsWith('TIME_'));
-    return [...new Set(ofTime.map(({ code, severity }) => `${code} ${severity}`))];
+    return ofTime.map(({ code, severity }) => `${code} ${severity}`);
   }
 
   /** How far the leader stamps a command ahead of true time, in whole minutes. */

@@ -108,6 +108,14 @@ describe('use is the time in which servers ran', { tags: 'slow' }, () => {
     expect(await site.minutesServed()).toBeCloseTo(2, 0);
   });
 
+  it('which the record says every few minutes while a seat is held', async () => {
+    const site = await holding(1);
+    await site.cluster.run(10 * minuteMs);
+    const times = (await site.records()).map(({ at }) => Date.parse(at));
+    const pauses = [...times.slice(1), site.cluster.server(1).runtime.now()].map((ms, at) => ms - times[at]!);
+    expect(Math.max(...pauses)).toBeLessThanOrEqual(4 * minuteMs);
+  });
+
   it('across a failover', async () => {
     const site = await holding(3);
     (await site.cluster.leader()).kill();
@@ -168,6 +176,24 @@ describe('a step', { tags: 'slow' }, () => {
     await site.admin({ verb: 'transfer', to: standby.name });
     expect(await cluster.leader()).toBe(standby);
     expect(await site.minutesAhead()).toBe(0);
+  });
+
+  it('that was reset leaves no date of the wrong year in the status or among the denials', async () => {
+    const site = await Site.start({});
+    const { cluster } = site;
+    site.setClocks(yearsMs);
+    await cluster.run(5_000);
+    await site.admin({ verb: 'timeAccept' });
+    await site.admin({ verb: 'transfer', to: cluster.servers.find(({ state }) => state === 'standby')!.name });
+    await (await site.session()).checkout();
+    site.setClocks(0);
+    await cluster.run(5_000);
+    const shown = async () =>
+      JSON.stringify([await cluster.status(await cluster.leader()), await site.admin({ verb: 'denials' })]);
+    expect(await shown()).toContain('"since":"2028-');
+    await site.admin({ verb: 'timeReset', yes: true });
+    await cluster.run(5_000);
+    expect(await shown()).not.toContain('"2028-');
   });
 
   it('of any size is followed after a restore', async () => {

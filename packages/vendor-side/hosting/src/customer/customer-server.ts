@@ -260,6 +260,13 @@ class RunningCustomer implements CustomerServer {
     ]);
   }
 
+  /** A reset of license time corrects the expiry of roles, which the stored copy has too. The next start repeats it. */
+  #keepRoles(): void {
+    this.#administrators.keep().catch((error: unknown) => {
+      this.#options.logger.warn("could not store the administrators' roles", { err: error });
+    });
+  }
+
   #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
     const { runtime, silentSinceMs, keyIssuer } = this.#options;
     const rulesOf = (personalKey: string | undefined): CustomerRules =>
@@ -301,6 +308,7 @@ class RunningCustomer implements CustomerServer {
             this.#loadedIndex = index - 1;
           this.#figures.applied(result, index, this.#loadedIndex === undefined);
           this.#surplus.applied();
+          if (this.#phase === 'serving' && result.events.some(({ kind }) => kind === 'timeReset')) this.#keepRoles();
           if (this.#loadedIndex !== undefined) this.#dailyUsage.applied(result);
         },
         restored: () => this.#figures.restored(),
