@@ -1,6 +1,5 @@
 import { refusalError, type TimeResetPreview, timeStepsVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { isOff } from '../../cluster/clock/license-time.ts';
 import { differenceText } from '../../observe/watchers/clock-notices.ts';
 import type { Verb, VerbContext } from './verbs.ts';
@@ -116,7 +115,7 @@ function consequencesOf({ toMs, borrows }: TimeResetPreview, agreedMs: number): 
     isOff(toMs, agreedMs) &&
       `License time stays ${differenceText(toMs - agreedMs)} ahead of the clocks, because it can't go back to before the step that it undoes.`,
     'Features that have expired by mistake become valid again. Grants that have ended stay ended.',
-    borrows > 0 && `The seats of ${plural(borrows, 'borrow')} that ended early count as borrowed again.`,
+    borrows > 0 && `Borrows that the wrong time ended early count again: ${borrows}.`,
     'Used units, early returns and changes of named seats are not given back.',
     'The reset is recorded as an incident, which the vendor sees in the next statement.',
   ].filter((text) => text !== false);
