@@ -39,7 +39,6 @@ export type {
   PoolView,
   QueueView,
   ReservationView,
-  RivalServer,
   SeatsAtEnd,
   SeatsTaken,
   SessionView,

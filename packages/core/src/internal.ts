@@ -88,7 +88,7 @@ export { ledgerLimits } from './ledger/contract/limits.ts';
 export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';
 export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/stored-wording.ts';
 export type { ClockStep, TimeResetPreview, TimeStepsView } from './ledger/contract/time-views.ts';
-export type { DirectoryGroupView, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
+export type { DirectoryGroupView, RivalServer, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export { createLedger } from './ledger/create-ledger.ts';
 export type { DirectoryViews } from './ledger/ledger.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';

@@ -1,4 +1,5 @@
-import { type Ledger, type License, type RivalServer, sha256Hex } from '@lic/core';
+import { type Ledger, type License, sha256Hex } from '@lic/core';
+import type { RivalServer } from '@lic/core/internal';
 import type { RivalPriority } from '../peers/rival-priority.ts';
 
 type LeaseLedger = Pick<Ledger, 'license' | 'summary' | 'longestHoldMs' | 'leaseExtensionMs'>;
