@@ -57,7 +57,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   process.once('SIGHUP', () => (hasEarlyHangUp = true));
   const config = await readServerConfig(options.config);
   await checkNotMoving(options.config, config.data);
-  // It is never released: the process may write until it exits.
+  // A server that has started keeps it until the process exits.
   let lock: Disposable | undefined;
   const log = openServerLog(() => lock && config.data, runtime);
   const logger = createPinoLogger(config.logLevel, log);
@@ -93,6 +93,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   };
   const { server, reread } = await retryStartup(compose, { runtime, logger, stopped, retriesStart }).catch(
     async (error: unknown) => {
+      lock?.[Symbol.dispose]();
       if (isDenial(error)) await logDeniedFiles(config, logger);
       throw error;
     },

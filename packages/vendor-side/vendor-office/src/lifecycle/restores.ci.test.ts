@@ -152,7 +152,9 @@ it('a second service is refused, but a copied lock and a reused process id hold 
   expect(copy.restoredAt).toBeDefined();
   const lock = await shop.sample.office.directory.exclusively(() => Promise.resolve(sh('ls .lic/locks').trim()));
   // As after a crash, the files name a running process, but the kernel's locks are free.
-  sh(`touch .lic/locks/${lock} && rm .lic/service.lock`);
+  sh('cp .lic/service.pid .lic/kept');
+  await shop.service.close();
+  sh(`touch .lic/locks/${lock} && mv .lic/kept .lic/service.pid`);
   await using next = await open(shop.sample.office);
   expect(next.restoredAt).toBeUndefined();
 });

@@ -21,7 +21,7 @@ async function activatedOffice() {
   });
 }
 
-it('a copy starts and refreshes on a full disk, and takes the lock of the service before its first change', async () => {
+it('a copy starts and refreshes on a full disk, and changes the office once there is space', async () => {
   await using served = await activatedOffice();
   await served.service.close();
   for (const name of ['.lic', '.gitignore']) rmSync(served.at(name), { recursive: true });
@@ -29,7 +29,7 @@ it('a copy starts and refreshes on a full disk, and takes the lock of the servic
   await served.start();
   expect((await served.refresh(served.token)).status).toBe(200);
   expect((await served.activate(served.key, 'new')).status).toBe(503);
-  expect([await served.health(), served.clerk.store.isServed()]).toEqual(['200 unwritable', false]);
+  expect([await served.health(), served.clerk.store.isServed()]).toEqual(['200 unwritable', true]);
 
   served.disk.isFull = false;
   expect((await served.activate(served.key, 'new')).body.error.code).toBe('NEEDS_CLERK');
@@ -37,11 +37,13 @@ it('a copy starts and refreshes on a full disk, and takes the lock of the servic
   expect(existsSync(served.at('.gitignore'))).toBe(true);
 });
 
-it('a service that started without its lock changes nothing once another one has it', async () => {
+it('a service that started on a full disk keeps others out, and changes nothing if its lock file is replaced', async () => {
   await using served = await activatedOffice();
   served.disk.isFull = true;
   const service = await served.start();
   served.disk.isFull = false;
+  await expect(served.clerk.store.serve()).rejects.toMatchObject({ code: 'OFFICE_BUSY' });
+  rmSync(served.at('.lic/service.lock'));
   await served.clerk.store.serve();
   expect((await served.activate(served.key, 'new')).status).toBe(503);
   await service.close();
