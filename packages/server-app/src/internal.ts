@@ -4,6 +4,7 @@ export { FailedAttempts } from './admin/access/failed-attempts.ts';
 export { actionDetails } from './admin/audit/action-details.ts';
 export { isAction } from './admin/audit/actions.ts';
 export { type Restored, restoreDataFolder, restoredLedgerVersion } from './admin/backup/restore-data-directory.ts';
+export { restoreSharedLog } from './admin/backup/restore-shared-log.ts';
 export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
 export {
   acceptClock,

@@ -78,26 +78,28 @@ export function restoredLedgerVersion(ledger: RestoreOptions['ledger'], license:
 }
 
 /** Replaces the backup's license, whose leases still count for the wait. Returns the new lines of the usage record. */
-function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): readonly AddedLine[] {
+export function install(ledger: RestoreOptions['ledger'], license: VerifiedLicenses): readonly AddedLine[] {
   const { licenseHash, licenseTimeMs: at } = ledger.summary();
   if (licenseHash === license.hash) return [];
-  const apply = (command: LedgerCommand): readonly AddedLine[] => {
-    const { reply, lines } = ledger.apply(restoredEntry.index, encodeCommand(command));
-    if (reply.kind === 'rejected') throw refusalError(reply);
-    return lines;
-  };
   const ledgerVersion = restoredLedgerVersion(ledger, license);
   const isRaised = ledgerVersion > ledger.summary().ledgerVersion;
-  const raised = isRaised ? apply({ kind: 'raiseVersion', at, ledgerVersion }) : [];
+  const raised = isRaised ? applyTo(ledger, { kind: 'raiseVersion', at, ledgerVersion }) : [];
   return [
     ...raised,
-    ...apply({ kind: 'install', at, ...licensesOf(license), anyServers: true, precedesRecovery: true }),
+    ...applyTo(ledger, { kind: 'install', at, ...licensesOf(license), anyServers: true, precedesRecovery: true }),
   ];
 }
 
-/** Returns the names of the files that were quarantined. */
-async function writeUsage(
-  { usage, usageLines }: RestoreOptions,
+/** Applies a command to a backup's ledger, and returns the new lines of the usage record. Throws if it is rejected. */
+export function applyTo(ledger: Ledger, command: LedgerCommand): readonly AddedLine[] {
+  const { reply, lines } = ledger.apply(restoredEntry.index, encodeCommand(command));
+  if (reply.kind === 'rejected') throw refusalError(reply);
+  return lines;
+}
+
+/** Writes the backup's usage record, followed by `added`. Returns the names of the files that were quarantined. */
+export async function writeUsage(
+  { usage, usageLines }: Pick<RestoreOptions, 'usage' | 'usageLines'>,
   added: readonly AddedLine[],
 ): Promise<readonly string[]> {
   const directory = new UsageDirectory(usage.fileSystem, usage.folder);

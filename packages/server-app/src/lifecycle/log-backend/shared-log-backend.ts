@@ -1,8 +1,7 @@
-import { parseBySchema } from '@lic/core/internal';
-import { errorMessage, LicError, sharedIncarnation } from '@lic/interfaces';
-import * as z from 'zod';
+import { sharedIncarnation } from '@lic/interfaces';
 import type { RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
-import { type FormedRecord, formedSchema, generateId } from '../../cluster/forming/directory-record.ts';
+import { generateId } from '../../cluster/forming/directory-record.ts';
+import { decodeSharedRecord, encodeSharedRecord } from '../../cluster/forming/shared-record.ts';
 import type { LicenseService } from '../../cluster/license/license-service.ts';
 import { nextSharedStep } from '../../cluster/members/next-shared-step.ts';
 import { type RestartRequest, restartAsIs } from '../../cluster/replica/restart-request.ts';
@@ -11,9 +10,6 @@ import type { Recovery } from '../../sessions/leadership-term.ts';
 import type { InitialLicense, JoinedLog, JoinParts, LogBackend } from './log-backend.ts';
 import { sharedLogRules } from './shared-log-rules.ts';
 import { SharedRecoveryVerbs } from './shared-recovery-verbs.ts';
-
-/** The triad's record in the service, as JSON. */
-const recordSchema = z.strictObject({ format: z.literal(1), formed: formedSchema });
 
 /**
  * A log in a service that all servers share, and that replicates it. The first server writes the triad's record there,
@@ -58,8 +54,14 @@ export class SharedLogBackend implements LogBackend {
       logger.warn('waiting for the shared log', { reason });
       onWaiting(reason, cause);
     };
-    const record = await consensus.join({ runtime, logger, proposal: encodeRecord(own), signal, onWaiting: report });
-    const formed = decodeRecord(record);
+    const record = await consensus.join({
+      runtime,
+      logger,
+      proposal: encodeSharedRecord(own),
+      signal,
+      onWaiting: report,
+    });
+    const formed = decodeSharedRecord(record);
     peers.setInstance(formed.formation.instance);
     return {
       formed,
@@ -82,20 +84,4 @@ export class SharedLogBackend implements LogBackend {
   }
 
   async close(): Promise<void> {}
-}
-
-function encodeRecord(formed: FormedRecord): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify({ format: 1, formed } satisfies z.infer<typeof recordSchema>));
-}
-
-/** Throws `TRIAD_RECORD_INVALID`. */
-function decodeRecord(bytes: Uint8Array): FormedRecord {
-  try {
-    return parseBySchema(recordSchema, JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))).formed;
-  } catch (cause) {
-    const what = `The triad's record in the shared service can't be read: ${errorMessage(cause)}`;
-    const why =
-      'The record was written by a newer server version or by other software. Either upgrade this server or configure a separate namespace for this triad.';
-    throw new LicError('TRIAD_RECORD_INVALID', `${what} ${why}`, { cause });
-  }
 }
