@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { runtime } from '@lic/runtime';
+import { hasSharedLog } from '../../config/consensus-config.ts';
 import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
@@ -13,7 +14,7 @@ import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { prepareDirectory, serviceOf } from '../../system/services/standard-place.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { newInstanceAdvice, printWarning } from './stay-stopped.ts';
+import { newInstanceAdvice, printWarning, sharedLogAdvice } from './stay-stopped.ts';
 
 /** Options of `lic restore`. */
 export interface RestoreOptions {
@@ -43,10 +44,12 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   const rollback = rollbackAfterRestore(backup, plan.license, config);
   if (yes) prepareDirectory(dirname(path));
   using _lock = yes ? await lockDataDirectory(config.data) : undefined;
-  const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
+  const { setAside } = yes ? await fillDataDirectory(config, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
-  const advice = newInstanceAdvice({ silent: plan.silent, founder: plan.name, service: serviceOf(options.config) });
+  const advice = hasSharedLog(config)
+    ? sharedLogAdvice(plan.silent)
+    : newInstanceAdvice({ silent: plan.silent, founder: plan.name, service: serviceOf(options.config) });
   if (json) {
     const outcome = yes ? { ok: true, next, setAside } : { ok: false, code: 'NOT_CONFIRMED' };
     print(

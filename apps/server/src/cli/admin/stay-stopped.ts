@@ -25,6 +25,15 @@ export function newInstanceAdvice(servers: SilentServers): NewInstanceAdvice {
   return { warning: [...stayStoppedWarning(servers), ...stepLines(steps)], nextSteps: steps };
 }
 
+/** The advice after a restore into a shared log. No server has to rejoin, since none keeps a log of its own. */
+export function sharedLogAdvice(silent: readonly string[]): NewInstanceAdvice {
+  const warning = [
+    `Warning: start ${silent.join(' and ')} only with the same \`consensus\` settings as this server.`,
+    '  A server that still uses its old log can grant the same seats.',
+  ];
+  return { warning: silent.length === 0 ? [] : warning, nextSteps: [] };
+}
+
 function stayStoppedWarning({ silent, running = [], founder, service }: SilentServers): readonly string[] {
   if (silent.length === 0) return [];
   const names = silent.join(' and ');

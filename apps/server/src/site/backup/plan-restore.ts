@@ -3,13 +3,14 @@ import { checkServerIdentity, joinLicenses, type VerifiedLicenses, verifyLicense
 import { needsSharedLog } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { configuredServers } from '../../config/configured-servers.ts';
-import { hasSharedLog } from '../../config/consensus-config.ts';
+import { hasSharedLog, isEtcd } from '../../config/consensus-config.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { licenseFiles } from '../../daemon/license-file.ts';
 import { nearestExisting } from '../../files/nearest-existing.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { probeWelcome, stalledText } from '../../remote/probe.ts';
 import { services } from '../../system/services/this-system.ts';
+import { checkEtcdEmpty } from './etcd-log.ts';
 import type { Backup } from './read-backup.ts';
 
 /** The server that a backup is restored as, and the license that it will have. */
@@ -29,8 +30,9 @@ const notPossible = (why: string): LicError => new LicError('RESTORE_NOT_POSSIBL
 
 /** Changes nothing. Throws `RESTORE_NOT_POSSIBLE`, and the errors of licenses and keys. */
 export async function planRestore({ ledger }: Backup, config: ServerConfig): Promise<CheckedRestorePlan> {
-  const { kind } = config.consensus;
-  if (hasSharedLog(config))
+  const { consensus } = config;
+  const { kind } = consensus;
+  if (hasSharedLog(config) && !isEtcd(consensus))
     throw notPossible(
       `This server stores the replicated log in ${kind}. Restore a backup of ${kind} instead, or configure the server to store the log on disk.`,
     );
@@ -48,8 +50,9 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
   ]);
   const plan = newerOf(inBackup, inFile);
   const limit = needsSharedLog(plan.license.license);
-  if (limit !== null) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
+  if (limit !== null && !isEtcd(consensus)) throw new LicError('SERVERS_NEED_SHARED_LOG', limit);
   const silent = await checkAllGone(plan, config);
+  if (isEtcd(consensus)) await checkEtcdEmpty(consensus);
   return { ...plan, silent: silent.filter((name) => name !== plan.name) };
 }
 

@@ -66,7 +66,7 @@ export class HostedBackup {
     const backup = await readBackup(this.#file);
     const plan = await planRestore(backup, config);
     using _lock = await lockDataDirectory(config.data);
-    await fillDataDirectory(config.data, { file: this.#file, backup, plan });
+    await fillDataDirectory(config, { file: this.#file, backup, plan });
     const kept = join(dirname(path), 'hosted-seats.backup.gz');
     await rename(this.#file, kept);
     print(plain(`${plan.name} starts from that backup, which stays in ${kept} until you delete it.`));

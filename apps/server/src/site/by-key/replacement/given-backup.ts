@@ -83,6 +83,6 @@ export async function restoreFrom(file: string, config: ServerConfig, path: stri
       'RESTORE_NOT_POSSIBLE',
       `${rollback.text} To proceed, remove \`holdUpgrade\` from ${path}, and rerun the command.`,
     );
-  await fillDataDirectory(config.data, { file, backup, plan });
+  await fillDataDirectory(config, { file, backup, plan });
   return { backup, plan, consequences, rollback };
 }

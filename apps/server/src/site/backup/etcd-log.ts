@@ -1,0 +1,23 @@
+import { checkNamespaceEmpty, type LogSeed, seedLog } from '@lic/consensus-etcd/internal';
+import { errorMessage, isLicError, LicError, silentLogger } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import type { EtcdConfig } from '../../config/consensus-config.ts';
+import { etcdOptions } from '../../daemon/log-options.ts';
+
+/** Each request to etcd has its own time limit. */
+const context = { runtime, logger: silentLogger, signal: new AbortController().signal };
+
+/** Throws `RESTORE_NOT_POSSIBLE` unless etcd answers, and its namespace has no triad. */
+export async function checkEtcdEmpty(config: EtcdConfig): Promise<void> {
+  await checkNamespaceEmpty(await etcdOptions(config), context).catch(failed);
+}
+
+/** Begins a triad in etcd. Throws as {@link checkEtcdEmpty} does. */
+export async function seedEtcd(config: EtcdConfig, seed: LogSeed): Promise<void> {
+  await seedLog(await etcdOptions(config), seed, context).catch(failed);
+}
+
+function failed(cause: unknown): never {
+  if (isLicError(cause, 'RESTORE_NOT_POSSIBLE')) throw cause;
+  throw new LicError('RESTORE_NOT_POSSIBLE', `The backup can't be written to etcd: ${errorMessage(cause)}`, { cause });
+}
