@@ -2,7 +2,7 @@ import { playInSync } from '../in-sync/play.ts';
 import { generateScenario } from '../in-sync/scenario.ts';
 import { generateSchedule, type Schedule } from '../simulation/schedule.ts';
 import { playSiteLoss } from '../site-loss/play.ts';
-import { generateScenario as generateSiteLoss } from '../site-loss/scenario.ts';
+import { generateScenario as generateSiteLoss, withFullStops } from '../site-loss/scenario.ts';
 import { runSchedule, type SeedResult } from './seeds.ts';
 
 /** The searches whose seeds generate a scenario of their own instead of a schedule. Each is an option of that name. */
@@ -25,7 +25,7 @@ export const workerArgument = '--worker';
 
 export function runTask({ seed, seconds, traceLines, family, schedule }: WorkerTask): Promise<SeedResult> {
   if (family === 'in-sync') return playInSync(generateScenario(seed), traceLines);
-  if (family === 'site-loss') return playSiteLoss(generateSiteLoss(seed), traceLines);
+  if (family === 'site-loss') return playSiteLoss(withFullStops(generateSiteLoss(seed)), traceLines);
   return runSchedule(schedule ?? generateSchedule(seed, seconds), { traceLines });
 }
 

@@ -95,6 +95,17 @@ export class Instance {
     await this.#start(server);
   }
 
+  /** Cuts the power of all members, calls `meanwhile`, and starts them again. */
+  async restartAll(meanwhile: () => void): Promise<void> {
+    const { cluster, trace } = this.#stage;
+    trace.add('fault', 'all servers lose power');
+    for (const server of this.#members) server.kill();
+    meanwhile();
+    await cluster.run(this.#random.between(0, 1_500));
+    await cluster.during(Promise.all(this.#members.map((server) => server.start({ isNew: false }))));
+    await this.leader();
+  }
+
   /** Repeats a command until the members have settled. Returns whether its server has crashed meanwhile. */
   async #carryOut(server: ClusterServer, request: AdminRequest): Promise<boolean> {
     const { cluster } = this.#stage;

@@ -19,6 +19,8 @@ const siteLossPaths = [
   'an election during the wait',
   'a new leader after a minute of the wait',
   'a clock leap during the wait',
+  'a full stop during the wait',
+  'a start with wrong clocks during the wait',
   'an upgrade during the wait',
   'a rejoin during the wait',
   'a rejoin after the wait',

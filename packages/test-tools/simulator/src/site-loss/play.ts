@@ -1,11 +1,12 @@
 import { timingProfiles } from '@lic/core/internal';
 import { errorCode, errorMessage } from '@lic/interfaces';
-import { minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { type BrokenPromise, Violation } from '../checks/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { Feature } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
+import { stepAllClocks } from '../faults/clock-faults.ts';
 import { noCounts, type SeedResult } from '../seeds/seeds.ts';
 import { Trace } from '../simulation/trace.ts';
 import { expectAllSeats, expectOneState } from './convergence.ts';
@@ -180,6 +181,12 @@ class SiteLossRun {
       case 'clockLeap':
         this.#noteInWait('a clock leap during the wait');
         return this.#leapClocks();
+      case 'fullStop':
+        this.#noteInWait('a full stop during the wait');
+        return instance.restartAll(() => this.#leapClocks());
+      case 'wrongStart':
+        this.#noteInWait('a start with wrong clocks during the wait');
+        return this.#startAhead(random.between(2, 30 * 24) * hourMs);
       case 'upgrade':
         this.#noteInWait('an upgrade during the wait');
         for (const server of this.#cluster.servers) server.ledgerVersions = undefined;
@@ -225,11 +232,19 @@ class SiteLossRun {
   }
 
   #leapClocks(): void {
-    for (const server of this.#cluster.servers) {
-      if (server.isUp) server.runtime.stepWall(leapMs);
-      server.clock = { wallOffsetMs: (server.clock.wallOffsetMs ?? 0) + leapMs };
-    }
+    stepAllClocks(this.#cluster.servers, leapMs);
     this.#seats.clocksLeapt();
+  }
+
+  /** The clocks return while the step is provisional, so it may end no borrow and shorten no wait. */
+  async #startAhead(byMs: number): Promise<void> {
+    const cluster = this.#cluster;
+    await this.#instance.restartAll(() => stepAllClocks(cluster.servers, byMs));
+    await cluster.run(this.#pauseMs());
+    stepAllClocks(cluster.servers, -byMs);
+    const isUndone = (): boolean =>
+      cluster.leaders().some((one) => ledgerOf(one).summary().licenseTimeMs <= one.runtime.now() + minuteMs);
+    await this.#instance.need('the step to be undone', isUndone);
   }
 
   async #finish(): Promise<void> {
@@ -244,8 +259,16 @@ class SiteLossRun {
     this.trace.add('healed', 'nothing goes wrong any more');
     cluster.network.heal();
     await cluster.during(this.#users.stop());
+    await this.#acceptTime();
     await expectAllSeats({ cluster, instance, auditor: new Users(this.#usersParts) }, await this.#patienceMs());
     await expectOneState(cluster, instance);
+  }
+
+  /** No borrow ends while a step is provisional, which is far longer than the borrows of this search. */
+  async #acceptTime(): Promise<void> {
+    const leader = await this.#instance.leader();
+    if (ledgerOf(leader).summary().timeSteps.provisional !== null)
+      await this.#instance.ask(leader, { verb: 'timeAccept' });
   }
 
   async #awaitOpening(): Promise<void> {

@@ -19,7 +19,7 @@ export interface SiteLoss {
 export type Step =
   | SiteLoss
   | { readonly kind: 'reload'; readonly change: LicenseChange }
-  | { readonly kind: 'restart' | 'election' | 'rejoin' | 'clockLeap' | 'upgrade' };
+  | { readonly kind: 'restart' | 'election' | 'rejoin' | 'clockLeap' | 'upgrade' | 'fullStop' | 'wrongStart' };
 
 /** The ways in which the servers come back that are still out after the last step. */
 export type Ending = 'runbook during the wait' | 'runbook after the wait' | 'advice';
@@ -49,6 +49,7 @@ const shares = {
   lostChange: 0.3,
   advice: 0.5,
   onlyLink: 0.25,
+  fullStop: 0.15,
 } as const;
 
 const servers = 3;
@@ -60,6 +61,16 @@ export function generateScenario(seed: number): Scenario {
   const hasLateElection = scenario.longLeaseSeconds > 60 && scenario.steps.some(({ kind }) => kind === 'election');
   if (!random.chance(shares.advice) || hasLateElection) return scenario;
   return { ...scenario, steps: stepsBeforeReturn(scenario.steps, random), ending: 'advice' };
+}
+
+/** Lets all servers of the instance stop and start again after some steps. Only the last step may leave a rival running. */
+export function withFullStops(scenario: Scenario): Scenario {
+  const random = seededRandom(scenario.seed).fork('full stops');
+  const steps = scenario.steps.flatMap((step): readonly Step[] => {
+    const isFollowed = random.chance(shares.fullStop) && !(step.kind === 'loss' && step.isOnlyLink === true);
+    return isFollowed ? [step, { kind: random.pick(['fullStop', 'wrongStart'] as const) }] : [step];
+  });
+  return { ...scenario, steps };
 }
 
 /** A scenario in which the old servers stay stopped until they rejoin. */
