@@ -19,6 +19,7 @@ import {
   type Step,
   sharingStepArbitrary,
   stepArbitrary,
+  timeStepArbitrary,
   versionStepArbitrary,
 } from './testing/model/model-steps.ts';
 import { isMetered } from './testing/model/model-terms.ts';
@@ -26,6 +27,8 @@ import { viewsOfLedger, viewsOfModel } from './testing/model/model-views.ts';
 
 /** For a longer search: `LIC_MODEL_RUNS=2000`. */
 const runs = Number(process.env.LIC_MODEL_RUNS ?? (process.env.LIC_LONG === '1' ? 50 : 6));
+
+const isBorrowed = ({ kind }: { readonly kind: string }): boolean => kind === 'borrowed';
 
 /** The model, a ledger, and a second ledger that is occasionally replaced by a restored snapshot of the first. */
 class Trial extends LedgerAndModel {
@@ -49,13 +52,13 @@ class Trial extends LedgerAndModel {
       return;
     }
     this.atMs += step.laterMs;
-    const before = this.ledger.summary().licenseTimeMs;
+    const { licenseTimeMs: before, timeSteps } = this.ledger.summary();
     // Any command processes due deadlines. For one that is answered without the log, a tick does.
     const isDue = (this.ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY) <= this.atMs;
     const command = commandOf(step, this);
     const { result, modelReply, bytes, predicted } = this.apply(command);
-    // Borrows from before a recovery count even if seats are missing: I2's other exception.
-    if (command.kind === 'acceptBorrow')
+    // Borrows from before a recovery or a reset count even if seats are missing: I2's other exception.
+    if (command.kind === 'acceptBorrow' || (command.kind === 'resetTime' && result.events.some(isBorrowed)))
       for (const { feature, version } of this.ledger.pools()) this.shrunk.add(`${feature} ${version}`);
     // To join two pools is to reduce their count.
     for (const event of result.events) {
@@ -74,7 +77,11 @@ class Trial extends LedgerAndModel {
     expect(this.twin.assignable(() => true)).toEqual(this.ledger.assignable(() => true));
     expect(this.twin.summary()).toEqual(this.ledger.summary());
     // I7.
-    expect(this.ledger.summary().licenseTimeMs).toBe(command.kind === 'open' ? before : Math.max(before, this.atMs));
+    const { licenseTimeMs } = this.ledger.summary();
+    if (command.kind === 'resetTime' && result.reply.kind === 'ok')
+      expect(licenseTimeMs).toBeGreaterThanOrEqual(Math.max(command.toMs, timeSteps.resetFloorMs ?? 0));
+    else expect(licenseTimeMs).toBe(command.kind === 'open' ? before : Math.max(before, command.at));
+    if (command.kind === 'clock' || command.kind === 'resetTime') this.atMs = licenseTimeMs;
     this.#compareViews();
   }
 
@@ -113,6 +120,7 @@ describe('the ledger against its reference model', () => {
     ['new versions', versionStepArbitrary],
     ['directory groups', directoryStepArbitrary],
     ['personal keys', keyStepArbitrary],
+    ['steps and resets of license time', timeStepArbitrary],
     ['roles and sign-ins', administratorStepArbitrary],
   ])(
     'gives the same replies, queues and state for any command sequence, with %s',

@@ -47,7 +47,7 @@ export class LedgerAndModel {
     // A policy's tallies are counted in `prepare` if that is called, and otherwise in `apply`.
     if (command.kind === 'policy' && this.index % 2 === 0) void this.ledger.prepare(bytes);
     const result = this.ledger.apply(++this.index, bytes);
-    this.keys.learn(withIds, result);
+    this.keys.learn(withIds, result, this.ledger);
     return { result, bytes, predicted, modelReply: this.model.apply(command) };
   }
 }

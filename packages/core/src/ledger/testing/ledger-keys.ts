@@ -1,5 +1,6 @@
 import type { LedgerCommand } from '../commands/commands.ts';
 import type { LedgerResult } from '../contract/replies.ts';
+import type { Ledger } from '../ledger.ts';
 import { type Key, keyOf } from './model/model-replies.ts';
 import type { ModelCommand } from './model/reference-model.ts';
 
@@ -9,15 +10,21 @@ import type { ModelCommand } from './model/reference-model.ts';
 export class LedgerKeys {
   readonly #keys = new Map<string, Key>();
   readonly #ids = new Map<Key, string>();
+  /** The clients' ids of all borrows. */
+  readonly #borrows = new Set<string>();
 
   /** Called with each command that a ledger has applied. */
-  learn(command: LedgerCommand, { events }: LedgerResult): void {
+  learn(command: LedgerCommand, { events }: LedgerResult, ledger: Pick<Ledger, 'borrow'>): void {
     for (const event of events) {
       if (event.kind === 'granted') this.#add(event.grant.id, keyOf(event.grant.session, event.grant.checkoutSeq));
       if (event.kind === 'queued') this.#add(event.entry.id, keyOf(event.entry.session, event.entry.checkoutSeq));
       // The share of a named user's seat is named by its first use, which may be a borrow.
-      if (event.kind === 'borrowed' && 'borrow' in command)
-        this.#add(event.grant.id.replace('b', 'g'), keyOf(command.borrow, 0));
+      if (event.kind === 'borrowed' && 'borrow' in command) this.#borrows.add(command.borrow);
+    }
+    // A reset gives borrows new ids.
+    for (const id of command.kind === 'resetTime' ? this.#borrows : 'borrow' in command ? [command.borrow] : []) {
+      const borrow = this.#borrows.has(id) ? ledger.borrow(id) : undefined;
+      if (borrow !== undefined) this.#add(borrow.id.replace('b', 'g'), keyOf(id, 0));
     }
   }
 

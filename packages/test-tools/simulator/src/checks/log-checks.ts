@@ -5,6 +5,7 @@ import type { Leadership } from './leadership.ts';
 import { LicenseTimeChecks } from './license-time-checks.ts';
 import { QueueChecks, queuesBefore } from './queue-checks.ts';
 import { seatPools } from './seat-pools.ts';
+import { StepChecks } from './step-checks.ts';
 import type { Fail } from './violation.ts';
 
 /** The outcome of an entry at the first server that applied it. All others must have the same outcome. */
@@ -56,6 +57,7 @@ export class LogChecks {
   readonly #grants = new Map<string, GrantView>();
   readonly #everGranted = new Set<string>();
   readonly #time: LicenseTimeChecks;
+  readonly #steps: StepChecks;
   readonly #queues: QueueChecks;
   /** Keys of the servers that the newest license names. */
   #servers: ReadonlySet<string> = new Set();
@@ -68,6 +70,7 @@ export class LogChecks {
   constructor(parts: LogChecksParts) {
     this.#parts = parts;
     this.#time = new LicenseTimeChecks(parts.fail, parts.nowMs);
+    this.#steps = new StepChecks(parts.fail);
     this.#queues = new QueueChecks(parts.fail, parts.nowMs, parts.leadership);
   }
 
@@ -136,8 +139,11 @@ export class LogChecks {
     if (before === undefined) return result;
     if (before.command.kind === 'acceptTime') this.#time.acceptLeap();
     this.#time.check(now, index, before.command);
+    this.#steps.check(before.command, result, now, index);
     this.#queues.noteEpoch(before, ledger, index);
-    for (const event of result.events) if (event.kind === 'movedIn') this.#noteMove(event.grant);
+    for (const event of result.events)
+      if (event.kind === 'movedIn' || (event.kind === 'borrowed' && before.command.kind === 'resetTime'))
+        this.#allowAboveCount(event.grant);
     this.#checkPools(server, ledger, index);
     this.#newestIndex = Math.max(this.#newestIndex, index);
     this.#seats = seatsByFeature(ledger);
@@ -181,8 +187,8 @@ export class LogChecks {
     if (gone > 1) this.#parts.fail('I1', `the license of entry ${index} exchanges ${gone} servers at once`);
   }
 
-  /** Seats that a reload moves to another version may exceed its count, as under a smaller license. */
-  #noteMove(grant: GrantView): void {
+  /** Seats that a reload moves to another version, and borrows that count again after a reset, may exceed the count. */
+  #allowAboveCount(grant: GrantView): void {
     const { feature, version, count } = grant.takes ?? grant;
     this.#taken.set(`${feature} ${version}`, (this.#taken.get(`${feature} ${version}`) ?? 0) + count);
   }

@@ -34,7 +34,7 @@ export class RuleChecks {
   /** Called once for each entry of the log, in order. */
   applied({ index, command, result, ledger }: FirstApplied): void {
     const { reply } = result;
-    this.#keys.learn(command, result);
+    this.#keys.learn(command, result, ledger);
     if (this.#model === undefined) {
       const isKnown =
         command.kind === 'open' && reply.kind === 'ok' && command.ledgerVersion === ledgerVersions.current;

@@ -4,7 +4,10 @@ import { vendorKeys } from '../cluster/cluster-license.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';
 import type { Fail } from './violation.ts';
 
-/** The files of a server's usage record, as its processes see them, by name. */
+/** After a reset of license time, the days in the names of files are out of order. */
+const firstOf = (name: string): number => readUsageFileName(name)?.first ?? 0;
+
+/** The files of a server's usage record, as its processes see them, by name and in the order of their records. */
 export async function usageFilesOf(
   server: ClusterServer,
   isWanted = (name: string): boolean => readUsageFileName(name) !== undefined,
@@ -12,7 +15,7 @@ export async function usageFilesOf(
 ): Promise<ReadonlyMap<string, string>> {
   const fileSystem = server.disk.fileSystem();
   const files = new Map<string, string>();
-  for (const name of (await fileSystem.list(directory)).sort()) {
+  for (const name of (await fileSystem.list(directory)).sort().sort((a, b) => firstOf(a) - firstOf(b))) {
     if (!isWanted(name)) continue;
     const file = await fileSystem.open(`${directory}/${name}`, 'read');
     const bytes = new Uint8Array(await file.sizeBytes());

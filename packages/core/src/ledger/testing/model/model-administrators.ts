@@ -9,7 +9,13 @@ import type { AdminRole } from '../../contract/admin-roles.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import { type ModelReply, rejected } from './model-replies.ts';
 
-type Permission = NonNullable<AdminCommand['right']> & { readonly name: string };
+/** A role, and when it was given. */
+interface Permission extends Pick<SignInCommand, 'name' | 'key' | 'role'> {
+  untilMs?: number;
+  sinceMs: number;
+}
+
+type SignIn = Permission & Pick<SignInCommand, 'subject'>;
 
 /** The model's administrators: those with a name, those who have signed in, and the holders of the servers' `admin.token`. */
 export class ModelAdministrators {
@@ -18,15 +24,25 @@ export class ModelAdministrators {
   #permissions: readonly Permission[] = [];
   /** The last action that each server has carried out itself. */
   #ownActions: readonly NonNullable<ActCommand['own']>[] = [];
-  #signIns: readonly SignInCommand[] = [];
-  /** All sign-ins that ever succeeded. */
-  readonly #accepted: SignInCommand[] = [];
+  #signIns: readonly SignIn[] = [];
+  /** The sign-ins whose tokens are remembered. */
+  #accepted: SignInCommand[] = [];
   /** The ids of the acknowledged notices. */
   readonly acknowledged = new Set<string>();
 
   /** The valid sign-ins, oldest first. */
-  signInsAt(timeMs: number): readonly SignInCommand[] {
+  signInsAt(timeMs: number): readonly SignIn[] {
     return this.#signIns.filter((one) => isValid(one, timeMs));
+  }
+
+  roles(): readonly Permission[] {
+    return [...this.#permissions, ...this.#signIns];
+  }
+
+  /** Each sign-in and sign-out begins with this. */
+  forgetExpired(timeMs: number): void {
+    this.#signIns = this.signInsAt(timeMs);
+    this.#accepted = this.#accepted.filter(({ tokenUntilMs }) => timeMs < tokenUntilMs);
   }
 
   signOutAll(): void {
@@ -34,21 +50,19 @@ export class ModelAdministrators {
   }
 
   signIn(command: SignInCommand, timeMs: number): ModelReply {
-    this.#signIns = this.signInsAt(timeMs);
-    if (this.#accepted.some(({ token, tokenUntilMs }) => token === command.token && timeMs < tokenUntilMs))
-      return rejected('TOKEN_USED');
+    if (this.#accepted.some(({ token }) => token === command.token)) return rejected('TOKEN_USED');
     const keys = [...this.#permissions, ...this.#signIns].map(({ key }) => key);
     if ([...this.servers, ...keys].includes(command.key)) return rejected('KEY_IN_USE');
     const displaced = this.#signIns
       .filter(({ subject }) => subject === command.subject)
       .at(-ledgerLimits.signInsPerPersonMax);
-    this.#signIns = [...this.#signIns.filter((one) => one !== displaced), command];
+    this.#signIns = [...this.#signIns.filter((one) => one !== displaced), { ...command, sinceMs: timeMs }];
     this.#accepted.push(command);
     return { kind: 'ok' };
   }
 
-  signOut({ key, name }: SignOutCommand, timeMs: number): ModelReply {
-    const before = this.signInsAt(timeMs);
+  signOut({ key, name }: SignOutCommand): ModelReply {
+    const before = this.#signIns;
     this.#signIns = before.filter((one) => one.key !== key && one.name !== name);
     return this.#signIns.length < before.length ? { kind: 'ok' } : rejected('NOT_SIGNED_IN');
   }
@@ -64,7 +78,7 @@ export class ModelAdministrators {
     const before = this.#permissions;
     const others = before.filter((one) => one.name !== name);
     if (right === undefined && others.length === before.length) return rejected('UNKNOWN_ADMINISTRATOR');
-    const after = right === undefined ? others : [...others, { name, ...right }];
+    const after = right === undefined ? others : [...others, { name, ...right, sinceMs: timeMs }];
     const hasAdminAt = (all: readonly Permission[], atMs: number) =>
       all.some((one) => one.role === 'admin' && isValid(one, atMs));
     // The last valid admin must stay, and so must the last admin whose role never expires.

@@ -65,7 +65,8 @@ export class ModelBookings extends ModelNames {
   /** While a pool has more seats in use than are licensed, its newest bookings lose their unused seats. */
   protected trim(): void {
     for (const booking of this.held.filter(({ booked }) => booked !== undefined).reverse())
-      booking.count = Math.max(0, booking.count + Math.min(0, this.#room(booking.pool) ?? 0));
+      if (!this.isSpared(this.pool(booking.pool)))
+        booking.count = Math.max(0, booking.count + Math.min(0, this.#room(booking.pool) ?? 0));
   }
 
   /** Undefined if the pool is not in force. */

@@ -28,6 +28,8 @@ import {
 export class ModelBorrows extends ModelCheckouts {
   /** All early returns that counted against a limit. `period`: the beginning of its instants in ISO 8601. */
   readonly #returned: { readonly pool: string; readonly period: string; readonly count: number }[] = [];
+  /** Borrows that expired after a step, each until the running time at which it would have expired without it. */
+  protected lapsed: (Borrowed & { readonly keptUntilRanMs: number; readonly isLimited: boolean })[] = [];
 
   protected borrow(client: Client, command: BorrowCommand): ModelReply {
     const { borrow: id, count, feature, seq } = command;
@@ -73,9 +75,14 @@ export class ModelBorrows extends ModelCheckouts {
   protected giveBack(borrow: string): ModelReply {
     const found = this.borrowed.find(({ id }) => id === borrow);
     if (found !== undefined && !this.#countReturn(found)) return rejected('BORROW_NOT_RETURNABLE');
+    if (found !== undefined && this.#returnTerms(found).returnsMax !== undefined && found.untilMs <= this.timeMs) {
+      if (this.finalTimeMs < found.untilMs) return { kind: 'ok' };
+      this.noteLapse(found);
+    }
+    this.lapsed = this.lapsed.filter(({ id, isLimited }) => id !== borrow || isLimited);
     if (found !== undefined) this.endBorrow(found);
     if (!this.past.has(borrow))
-      this.past.set(borrow, { reason: 'checkedIn', untilMs: this.timeMs + this.longestHoldMs() });
+      this.past.set(borrow, { reason: 'checkedIn', ...this.calendar.deadline(this.timeMs + this.longestHoldMs()) });
     return { kind: 'ok' };
   }
 
@@ -83,15 +90,48 @@ export class ModelBorrows extends ModelCheckouts {
    * Counts an early return, and says whether the limit allows it: that of the license in force, else that of the
    * borrow.
    */
-  #countReturn({ pool, count, untilMs, terms }: Borrowed): boolean {
-    const { returnsMax, returnsPer = 'day' } =
-      [this.pool(pool)?.parts[0]?.borrow, terms].find((one) => one?.returnsMax !== undefined) ?? {};
+  #countReturn(borrow: Borrowed): boolean {
+    const { pool, count, untilMs } = borrow;
+    const { returnsMax, returnsPer = 'day' } = this.#returnTerms(borrow);
     if (returnsMax === undefined || untilMs <= this.timeMs) return true;
     const period = new Date(this.timeMs).toISOString().slice(0, { day: 10, month: 7, year: 4 }[returnsPer]);
     const before = this.#returned.filter((one) => countsFor(this.features, one.pool, pool) && one.period === period);
-    if (sum(before.map((one) => one.count)) + count > returnsMax) return false;
+    const { calendar } = this;
+    const returned = calendar.isPlain
+      ? sum(before.map((one) => one.count))
+      : calendar.counted(pool, 'returns', returnsPer);
+    if (returned + count > returnsMax) return false;
     this.#returned.push({ pool, period, count });
+    calendar.count(pool, 'returns', returnsPer, count);
     return true;
+  }
+
+  #returnTerms({ pool, terms }: Borrowed): Partial<NonNullable<Borrowed['terms']>> {
+    return [this.pool(pool)?.parts[0]?.borrow, terms].find((one) => one?.returnsMax !== undefined) ?? {};
+  }
+
+  protected noteLapse(borrow: Borrowed): void {
+    const { all, ranMs } = this.calendar.state.steps;
+    const step = all.find(({ toMs }) => toMs > borrow.sinceMs);
+    if (step === undefined) return;
+    const keptUntilRanMs = step.ranMs + borrow.untilMs + this.borrowMarginMs - Math.max(step.fromMs, borrow.sinceMs);
+    if (keptUntilRanMs <= ranMs) return;
+    const isLimited = this.#returnTerms(borrow).returnsMax !== undefined;
+    this.lapsed = [...this.lapsed.filter(({ id }) => id !== borrow.id), { ...borrow, keptUntilRanMs, isLimited }];
+  }
+
+  protected reviveBorrows(): void {
+    const running = this.lapsed.filter(
+      ({ untilMs, keptUntilRanMs }) =>
+        untilMs + this.borrowMarginMs > this.timeMs && keptUntilRanMs > this.calendar.state.steps.ranMs,
+    );
+    this.lapsed = this.lapsed.filter((one) => !running.includes(one));
+    for (const { id, asker, user, host, sinceMs, untilMs, ...seats } of running) {
+      const [feature = '', version = ''] = (seats.origin?.granted ?? seats.as ?? seats.pool).split(' ');
+      const token = { feature, version, count: Math.floor(seats.count / seats.price), pool: seats.pool.split(' ')[0] };
+      if (!this.borrowed.some((one) => one.id === id))
+        this.#lendByToken(token, { id, asker, user, host, sinceMs, untilMs });
+    }
   }
 
   protected acceptBorrow({ borrow: id, feature, version, ...borrow }: AcceptBorrowCommand): ModelReply {
@@ -100,18 +140,34 @@ export class ModelBorrows extends ModelCheckouts {
     if (known !== undefined)
       return known.user === user && known.host === host ? { kind: 'ok' } : rejected('BORROW_ID_IN_USE');
     if (this.past.has(id)) return rejected('BORROW_RETURNED');
-    if (borrow.untilMs + this.borrowMarginMs <= this.timeMs) return { kind: 'ok' };
+    if (borrow.untilMs + this.borrowMarginMs <= this.finalTimeMs) return { kind: 'ok' };
     if (this.recoveredAtMs === null) return rejected('BORROW_NOT_LOST');
-    const serving = this.sources(feature).filter((one) => compareVersions(versionOf(one), version) >= 0);
+    const asker = { user, host, project: '', product: '', display: '', address: '' };
+    const { untilMs } = borrow;
+    const isLent = this.#lendByToken({ feature, version, count }, { id, asker, user, host, sinceMs, untilMs });
+    return isLent ? { kind: 'ok' } : rejected('UNKNOWN_FEATURE');
+  }
+
+  /** Takes the seats that a token names, preferably from a pool of the name `pool`. False if none serves them. */
+  #lendByToken(
+    {
+      feature,
+      version,
+      count,
+      pool: name,
+    }: { feature: string; version: string; count: number; pool?: string | undefined },
+    borrow: Pick<Borrowed, 'id' | 'asker' | 'user' | 'host' | 'sinceMs' | 'untilMs'>,
+  ): boolean {
+    const all = this.sources(feature).filter((one) => compareVersions(versionOf(one), version) >= 0);
+    const serving = all.some((one) => one.name === name) ? all.filter((one) => one.name === name) : all;
     const exact = serving.find((one) => compareVersions(versionOf(one), version) === 0);
     const pool = exact ?? serving.find((one) => inForce(one, this.timeMs).length > 0);
-    if (pool === undefined) return rejected('UNKNOWN_FEATURE');
+    if (pool === undefined) return false;
     const untilMs = Math.min(borrow.untilMs, Math.max(...pool.parts.map(endMs)));
-    const asker = { user, host, project: '', product: '', display: '', address: '' };
     const granted = `${feature} ${version}`;
     const moved = exact === undefined && { origin: { pool: pool.as === null ? granted : pool.key, granted } };
-    this.#lend(pool, count, { id, asker, user, host, sinceMs, untilMs, ...moved });
-    return { kind: 'ok' };
+    this.#lend(pool, count, { ...borrow, untilMs, ...moved });
+    return true;
   }
 
   /** A named user borrows their own seat. Other borrows are shared only by user and host. */
@@ -169,7 +225,7 @@ export class ModelBorrows extends ModelCheckouts {
     const pool = this.pool(key);
     const { untilMs } = owed;
     if (count === 0 || untilMs <= this.timeMs || pool === undefined || inForce(pool, this.timeMs).length === 0) return;
-    const seats = { pool: key, count, sinceMs, untilMs, booking: undefined };
+    const seats = { pool: key, count, sinceMs, ...this.calendar.deadline(untilMs), booking: undefined };
     this.lingering.push({ key: keyOf(id, 0), holder: share!.terms, user, host, client: borrow.asker, ...seats });
   }
 

@@ -14,7 +14,7 @@ export class ModelCheckouts extends ModelGrants {
   protected isYielding = false;
   recoveredAtMs: number | null = null;
   /** The license time of the first entry. */
-  readonly formedAtMs = this.timeMs;
+  formedAtMs = this.timeMs;
 
   protected checkout(client: Client, command: CheckoutCommand): ModelReply {
     const { seq, waitMs = 0, address, booking, book } = command;
@@ -70,7 +70,11 @@ export class ModelCheckouts extends ModelGrants {
       }
       const leaseMs = leaseOf(this.fitting(ask)[0]!, this.settings);
       const seq = command.seq + at;
-      const times = { untilMs: this.timeMs + Math.ceil(waitMs), leaseMs, holdMs: holdOf(leaseMs, this.settings) };
+      const times = {
+        ...this.calendar.deadline(this.timeMs + Math.ceil(waitMs)),
+        leaseMs,
+        holdMs: holdOf(leaseMs, this.settings),
+      };
       this.waiting = [
         ...this.waiting,
         { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, credential, ...times },

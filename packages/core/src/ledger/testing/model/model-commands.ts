@@ -1,5 +1,6 @@
 import type { LedgerCommand, SessionOpening, SessionRequest } from '../../commands/commands.ts';
 import { ledgerVersions } from '../../contract/ledger-versions.ts';
+import { clockSteps } from '../../contract/time-views.ts';
 import type { Ledger } from '../../ledger.ts';
 import { anyHash, initializeCommand, licenseText, secretHash, serverKeys, sessionId } from '../ledger-fixture.ts';
 import { administratorCommandOf } from './model-administrator-commands.ts';
@@ -216,11 +217,12 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper, endsYielding: step.isProper };
     case 'waited':
       return { kind: 'waited', at, totalMs: 5_000 * step.pick };
-    // The model knows only time that goes on. `random-steps.test.ts` covers provisional steps and resets.
-    case 'clock':
-      return { kind: 'clock', at, ranMs: 1000 * step.pick, ...(step.isProper && { step: 'agreed' }) };
+    case 'clock': {
+      const why = [...clockSteps, 'start' as const, undefined][step.pick % 5];
+      return { kind: 'clock', at: at + stepMsOf(step), ranMs: 100 * step.pick, ...(why && { step: why }) };
+    }
     case 'resetTime':
-      return { kind: 'resetTime', at, toMs: at - 1000 * step.pick, isUndo: true };
+      return { kind: 'resetTime', at, toMs: at - stepMsOf(step), isUndo: step.pick % 3 === 0 };
     case 'opened':
     case 'acceptTime':
     case 'tick':
@@ -228,6 +230,11 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'snapshot':
       return { kind: 'tick', at };
   }
+}
+
+/** The length of a step or a reset of license time. */
+function stepMsOf({ pick }: Step): number {
+  return [0, 15_000, 15_000, 45_000, 120_000, 86_400_000, 40 * 86_400_000][pick % 7]!;
 }
 
 function membersOf({ who, pick, count, isProper }: Step, at: number): LedgerCommand {

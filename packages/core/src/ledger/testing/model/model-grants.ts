@@ -20,7 +20,10 @@ export interface Part {
 /** Begins and ends the model's grants and queue entries, and keeps their results. */
 export class ModelGrants extends ModelBookings {
   /** Without a reason: a session that never began. */
-  readonly past = new Map<string, { readonly reason: EndReason | undefined; readonly untilMs: number }>();
+  readonly past = new Map<
+    string,
+    { readonly reason: EndReason | undefined; untilMs: number; readonly serial: number }
+  >();
   leaseExtensionMs = 0;
   #shares = 0;
 
@@ -121,7 +124,8 @@ export class ModelGrants extends ModelBookings {
     const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${user} on ${host}`;
     const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.askerOf(grant);
-    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, sinceMs, untilMs, booking, client });
+    const times = { sinceMs, ...this.calendar.deadline(untilMs) };
+    this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, ...times, booking, client });
     return true;
   }
 
@@ -162,7 +166,7 @@ export class ModelGrants extends ModelBookings {
     for (const grant of this.heldBy(client)) this.#free(grant, grant.ending?.reason ?? reason);
     this.waiting = this.waiting.filter(({ session }) => session !== client.id);
     this.clients.delete(client.id);
-    this.past.set(client.id, { reason, untilMs: this.timeMs + this.longestHoldMs() });
+    this.past.set(client.id, { reason, ...this.calendar.deadline(this.timeMs + this.longestHoldMs()) });
   }
 
   protected drop(client: Client): void {

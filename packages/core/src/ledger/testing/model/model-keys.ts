@@ -10,7 +10,8 @@ interface ModelKey {
   readonly name: string;
   readonly key: string;
   readonly isJob: boolean;
-  readonly untilMs: number | undefined;
+  untilMs: number | undefined;
+  sinceMs: number;
   end?: 'replaced' | 'removed';
 }
 
@@ -49,7 +50,13 @@ export class ModelKeys extends ModelMeters {
       const held = this.#keysOf(name);
       const before = held.find((one) => one.name === name) ?? held[0];
       if (before !== undefined) before.end = 'replaced';
-      this.issued.push({ name: before?.name ?? name, key, isJob: isJob ?? before?.isJob ?? false, untilMs });
+      this.issued.push({
+        name: before?.name ?? name,
+        key,
+        isJob: isJob ?? before?.isJob ?? false,
+        untilMs,
+        sinceMs: this.timeMs,
+      });
     }
     this.denyWaiting(licenseKeyCredential);
     return { kind: 'ok' };
@@ -78,6 +85,9 @@ export class ModelKeys extends ModelMeters {
   protected denyWaiting(assumed?: string): void {
     for (const entry of this.waiting) {
       const code = this.keyProblem(this.clients.get(entry.session)!.user, entry.credential ?? assumed);
+      const { untilMs = 0 } = this.keyBy(entry.credential) ?? {};
+      // Time alone ends no wait by a provisional step.
+      if (code === 'KEY_EXPIRED' && assumed === undefined && !this.calendar.isDue({ ...entry, untilMs })) continue;
       if (code !== undefined) this.leave(entry, { type: 'denied', denial: denial(code, entry) });
     }
   }

@@ -24,6 +24,7 @@ export class ModelMeters extends ModelBorrows {
 
   /** Units of a pool that were used in the current period. */
   usedOf(pool: ModelPool): number {
+    if (!this.calendar.isPlain) return this.calendar.unitsUsed(pool.key);
     const counter = counterOf(pool, this.timeMs);
     return sum(
       this.used
@@ -55,6 +56,7 @@ export class ModelMeters extends ModelBorrows {
 
   protected override giveBack(id: string): ModelReply {
     if (this.remembered(id) !== undefined) this.used = this.used.filter((one) => one.id !== id);
+    if (!this.borrowed.some((one) => one.id === id)) this.calendar.refund(id);
     return super.giveBack(id);
   }
 
@@ -78,6 +80,7 @@ export class ModelMeters extends ModelBorrows {
       ...(this.timeMs < licensedEndMs(pool) ? {} : { inGrace: true as const }),
     };
     this.used.push({ id, pool: key, counter, atMs: this.timeMs, view });
+    this.calendar.consume(id, view);
   }
 
   #unitsFor(ask: Ask, countMin: number): { readonly pool: ModelPool; readonly count: number } | ModelDenial {
@@ -105,6 +108,8 @@ export class ModelMeters extends ModelBorrows {
   }
 
   protected remembered(id: string): Used | undefined {
+    const { isPlain, state } = this.calendar;
+    if (!isPlain) return state.consumptionsById.get(id) && this.used.findLast((one) => one.id === id);
     return this.used.find((one) => one.id === id && this.timeMs < one.atMs + ledgerLimits.consumptionRememberedMs);
   }
 

@@ -152,7 +152,9 @@ export class ModelNames extends ModelReasons {
   #changes({ key, parts }: ModelPool): number {
     const fromMs = periodStartMs(parts[0]!.named!.per, this.timeMs);
     const recent = this.names.filter(({ pool, sinceMs }) => pool === key && sinceMs >= fromMs);
-    return Math.max(0, ...recent.map(({ change }) => change));
+    const { calendar } = this;
+    const moved = calendar.state.steps.resets === 0 ? 0 : calendar.counted(key, 'changes', parts[0]!.named!.per);
+    return Math.max(moved, ...recent.map(({ change }) => change));
   }
 
   #give(pool: ModelPool, choice: Name | 'new', user: string): void {
@@ -173,6 +175,7 @@ export class ModelNames extends ModelReasons {
     choice.leaving = this.useOf(pool, choice.user) ?? choice.leaving;
     choice.user = user;
     choice.change = this.#changes(pool) + 1;
+    this.calendar.count(pool.key, 'changes', pool.parts[0]!.named!.per, 1);
     choice.sinceMs = this.timeMs;
   }
 }

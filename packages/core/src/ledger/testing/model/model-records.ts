@@ -35,7 +35,7 @@ export interface Held {
   as: string | null;
   readonly price: number;
   origin?: Origin;
-  readonly sinceMs: number;
+  sinceMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
   readonly reclaim: 'lease' | 'disconnect';
@@ -56,8 +56,10 @@ export interface Lingering {
   readonly user: string;
   readonly host: string;
   count: number;
-  readonly sinceMs: number;
-  readonly untilMs: number;
+  sinceMs: number;
+  untilMs: number;
+  /** See `ModelCalendar.deadline`. */
+  readonly serial: number;
   readonly booking: string | undefined;
   /** The client whose reservations the seats use. */
   readonly client: Asker | undefined;
@@ -90,8 +92,8 @@ export interface Borrowed {
   as: string | null;
   readonly price: number;
   origin?: Origin;
-  readonly sinceMs: number;
-  readonly untilMs: number;
+  sinceMs: number;
+  untilMs: number;
   /** The license's terms when it was borrowed. */
   readonly terms: TestFeature['borrow'];
   /** Null if the seats are not shared. */
@@ -103,7 +105,7 @@ export interface Borrowed {
 /** A waiting booking of several features. */
 export interface Joint {
   readonly features: readonly string[];
-  readonly keepsFromMs: number;
+  keepsFromMs: number;
 }
 
 /** A queue entry of the model. */
@@ -124,7 +126,9 @@ export interface Waiting {
   /** For a booking of several features: the same object in all their entries. */
   readonly joint?: Joint | undefined;
   credential?: string | undefined;
-  readonly untilMs: number;
+  untilMs: number;
+  /** See `ModelCalendar.deadline`. */
+  readonly serial: number;
   readonly leaseMs: number;
   readonly holdMs: number;
 }

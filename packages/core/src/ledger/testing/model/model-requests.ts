@@ -58,7 +58,7 @@ export class ModelRequests extends ModelKeys {
       const reply = this.#carryOut(client, request);
       if (!isNew || (reply.kind !== 'denied' && reply.kind !== 'refused')) return reply;
       this.clients.delete(client.id);
-      this.past.set(client.id, { reason: undefined, untilMs: this.timeMs + this.longestHoldMs() });
+      this.past.set(client.id, { reason: undefined, ...this.calendar.deadline(this.timeMs + this.longestHoldMs()) });
       return reply.kind === 'denied' ? { ...reply, epoch: 0 } : reply;
     }
     if (request.seq < client.awaited) return refused('REFUSED');

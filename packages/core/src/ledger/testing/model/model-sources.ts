@@ -1,5 +1,6 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
-import type { LedgerSettings } from '../../commands/commands.ts';
+import type { InitializeCommand, LedgerSettings } from '../../commands/commands.ts';
+import { ModelCalendar } from './model-calendar.ts';
 import { type Ask, ModelPolicy } from './model-policy.ts';
 import type { Waiting } from './model-records.ts';
 import {
@@ -19,7 +20,7 @@ import {
 
 /** Which pools of the license serve a checkout, and how many seats each has. */
 export class ModelSources extends ModelPolicy {
-  timeMs: number;
+  readonly calendar: ModelCalendar;
   features: readonly ModelFeature[];
   readonly settings: LedgerSettings;
   /** The wait after forming or a recovery, from ledger version 15 on. Names that `byName` lacks have the longest. */
@@ -27,11 +28,25 @@ export class ModelSources extends ModelPolicy {
   /** A cache for the license in force. */
   #sources = { of: [] as readonly ModelFeature[], byFeature: new Map<string, readonly ModelSource[]>() };
 
-  constructor(features: readonly ModelFeature[], timeMs: number, settings: LedgerSettings) {
+  constructor(features: readonly ModelFeature[], open: InitializeCommand) {
     super();
     this.features = features;
-    this.timeMs = timeMs;
-    this.settings = settings;
+    this.calendar = new ModelCalendar(open);
+    this.settings = open.settings;
+  }
+
+  get timeMs(): number {
+    return this.calendar.state.timeMs;
+  }
+
+  /** License time without the provisional steps. */
+  get finalTimeMs(): number {
+    return this.calendar.state.finalTimeMs;
+  }
+
+  /** Whether seats of the pool have expired only by a provisional step. */
+  protected isSpared(pool: ModelPool | undefined): boolean {
+    return pool !== undefined && ahead(pool, this.finalTimeMs).length > ahead(pool, this.timeMs).length;
   }
 
   pool(key: string): ModelPool | undefined {

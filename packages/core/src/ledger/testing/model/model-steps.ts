@@ -184,3 +184,15 @@ export interface Step extends Omit<UsualStep, 'kind'> {
   /** Requests have a credential. */
   readonly isHosted?: boolean;
 }
+
+/** Steps of all kinds, among many steps and resets of license time. */
+export const timeStepArbitrary = fc.oneof(
+  { weight: 3, arbitrary: stepArbitrary },
+  { weight: 3, arbitrary: fc.oneof(ownSeatStepArbitrary, namedStepArbitrary, bookingStepArbitrary, keyStepArbitrary) },
+  {
+    weight: 1,
+    arbitrary: fc
+      .tuple(stepArbitrary, fc.constantFrom('clock' as const, 'resetTime' as const))
+      .map(([step, kind]): Step => ({ ...step, kind, policy: undefined })),
+  },
+);

@@ -3,14 +3,15 @@ import type {
   InitializeCommand,
   InstallCommand,
   LedgerCommand,
+  ResetTimeCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
 import { frozenWaitVersion, lastingYieldVersion, ledgerVersions } from '../../contract/ledger-versions.ts';
-import { ModelAdministrators } from './model-administrators.ts';
-import { ModelMoves } from './model-moves.ts';
+import { planReset } from '../../terms/reset-plan.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
+import { ModelResets } from './model-resets.ts';
 import { ahead, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
@@ -27,11 +28,9 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * The rules of the ledger written for reading, not for speed: linear searches, no running counters, and no derived
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
-export class ReferenceModel extends ModelMoves {
-  readonly administrators = new ModelAdministrators();
-
+export class ReferenceModel extends ModelResets {
   constructor(command: InitializeCommand) {
-    super(featuresOf(command), Math.floor(command.at), command.settings);
+    super(featuresOf(command), command);
     this.ledgerVersion = command.ledgerVersion;
     if (!command.isNew) this.beginWait(this.baseHoldMs());
     this.administrators.servers = serversOf(command);
@@ -78,15 +77,11 @@ export class ReferenceModel extends ModelMoves {
   }
 
   #run(command: Exclude<ModelCommand, InitializeCommand>): ModelReply {
-    this.timeMs = Math.max(this.timeMs, Math.floor(command.at));
+    const isLater = command.kind === 'resetTime' || command.kind === 'install';
+    this.calendar.apply(isLater ? { kind: 'tick', at: command.at } : command);
     this.#passTime();
     this.trim();
-    // Sessions are forgotten in the order of their ends, so one that ended during a lease extension delays the later
-    // ones.
-    for (const [id, ended] of this.past) {
-      if (ended.untilMs > this.timeMs) break;
-      this.past.delete(id);
-    }
+    this.#forgetSessions();
     switch (command.kind) {
       case 'checkout':
       case 'cancel':
@@ -141,6 +136,7 @@ export class ReferenceModel extends ModelMoves {
       case 'return':
         return this.giveBack(command.borrow);
       case 'install': {
+        this.calendar.apply(command);
         if (command.precedesRecovery === true && this.ledgerVersion >= frozenWaitVersion) this.beginWait();
         const before = poolsOf(this.features).map(({ key }) => key);
         this.features = featuresOf(command);
@@ -170,9 +166,11 @@ export class ReferenceModel extends ModelMoves {
       case 'act':
         return this.administrators.act(command, this.timeMs);
       case 'signIn':
+        this.administrators.forgetExpired(this.finalTimeMs);
         return this.administrators.signIn(command, this.timeMs);
       case 'signOut':
-        return this.administrators.signOut(command, this.timeMs);
+        this.administrators.forgetExpired(this.finalTimeMs);
+        return this.administrators.signOut(command);
       case 'notice':
         return this.administrators.notice(command, this.timeMs);
       case 'userAdd':
@@ -204,7 +202,7 @@ export class ReferenceModel extends ModelMoves {
       case 'raiseVersion':
         return this.#raiseVersion(command.ledgerVersion);
       case 'resetTime':
-        return rejected('NO_TIME_STEP');
+        return this.#resetTime(command);
       case 'drain':
         return this.#needServer(command.server);
       // The model has no usage record, so it judges only the signer.
@@ -232,21 +230,44 @@ export class ReferenceModel extends ModelMoves {
     return this.administrators.servers.includes(key) ? { kind: 'ok' } : rejected('UNKNOWN_SERVER');
   }
 
+  /** Sessions are forgotten in the order of their ends, so one that ended during a lease extension delays later ones. */
+  #forgetSessions(): void {
+    for (const [id, ended] of this.past) {
+      if (!this.calendar.isDue(ended)) return;
+      this.past.delete(id);
+    }
+  }
+
+  #resetTime(command: ResetTimeCommand): ModelReply {
+    const plan = planReset(this.calendar.state, command);
+    if (plan === undefined) return rejected('NO_TIME_STEP');
+    this.calendar.apply(command);
+    this.followReset(plan);
+    this.#passTime();
+    this.#forgetSessions();
+    return { kind: 'ok' };
+  }
+
   #passTime(): void {
-    for (const over of [...this.lingering].sort((a, b) => a.untilMs - b.untilMs)) {
-      if (over.untilMs > this.timeMs) continue;
+    const { steps } = this.calendar.state;
+    for (const over of [...this.lingering].sort((a, b) => steps.dueMs(a) - steps.dueMs(b))) {
+      if (!this.calendar.isDue(over)) continue;
       this.lingering = this.lingering.filter((one) => one !== over);
       this.refill(over.booking, over.pool, over.count);
     }
-    for (const over of this.borrowed.toSorted((a, b) => a.untilMs - b.untilMs))
-      if (over.untilMs + this.borrowMarginMs <= this.timeMs) this.endBorrow(over);
+    for (const over of this.borrowed.toSorted((a, b) => a.untilMs - b.untilMs)) {
+      if (over.untilMs + this.borrowMarginMs > this.finalTimeMs) continue;
+      this.noteLapse(over);
+      this.endBorrow(over);
+    }
     this.denyWaiting();
-    for (const entry of [...this.waiting].sort((a, b) => a.untilMs - b.untilMs)) {
-      if (entry.untilMs > this.timeMs || !this.waiting.includes(entry)) continue;
+    for (const entry of [...this.waiting].sort((a, b) => steps.dueMs(a) - steps.dueMs(b))) {
+      if (!this.calendar.isDue(entry) || !this.waiting.includes(entry)) continue;
       const facts = { ...this.seats(entry), queued: this.queueFor(entry.feature).length - 1 };
       this.leave(entry, { type: 'denied', denial: this.placed(denial('WAIT_OVER', entry, facts)) });
     }
     for (const pool of poolsOf(this.features)) {
+      if (this.isSpared(pool)) continue;
       const isOver = ahead(pool, this.timeMs).length < pool.parts.length && inForce(pool, this.timeMs).length === 0;
       for (const grant of this.held.filter((one) => isOver && one.pool === pool.key)) this.end(grant, 'expired', true);
       if (isOver) this.lingering = this.lingering.filter((one) => one.pool !== pool.key);
@@ -270,6 +291,8 @@ export class ReferenceModel extends ModelMoves {
   }
 
   #isStranded(entry: Waiting): boolean {
+    const pools = this.partsOf(entry).flatMap(({ feature }) => this.sources(feature));
+    if (pools.some((pool) => this.isSpared(pool))) return false;
     return this.#unservable(entry) !== undefined || this.denyHopeless(this.partsOf(entry)) !== undefined;
   }
 
