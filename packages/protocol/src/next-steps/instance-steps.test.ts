@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { nextSteps } from './next-steps.ts';
 import type { TriadSituation } from './situation.ts';
 import {
   damaged,
@@ -98,4 +99,10 @@ describe('a rejoin beside a failed link', () => {
       rejoins,
     ],
   ])('%s', expectSteps);
+});
+
+it('names the confirmation if the old servers yield to a newer instance that has fallen silent', () => {
+  const yielding = { ...old('ash', 'birch'), yielding: { waitMs: 1, endsByRejoin: true } };
+  const [step] = nextSteps(seenBy('birch', [yielding, recovered({ running: [], serving: [] })]));
+  expect(step?.text).toMatch(/^Start cedar.* permanently lost, run `lic recover --other-gone` on ash/);
 });

@@ -111,8 +111,15 @@ function newerInstanceSteps(situation: TriadSituation, newest: InstanceSituation
   const silent = silentServers(situation);
   const members = silent.filter(({ name }) => belongsTo(situation, newest, name));
   const keepStopped = namesOf(silent.filter((server) => !members.includes(server)));
+  const yielding = newestFirst(situation).find((one) => one.yielding !== undefined && hasLeader(one))?.serving[0];
   return members.flatMap((server) =>
-    startSteps(situation, server, { action: 'start', server: server.name, why: 'newerInstance', keepStopped }),
+    startSteps(situation, server, {
+      action: 'start',
+      server: server.name,
+      why: 'newerInstance',
+      keepStopped,
+      yielding,
+    }),
   );
 }
 

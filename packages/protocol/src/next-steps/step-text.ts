@@ -71,7 +71,11 @@ function startText(step: StepTo<'start'>): string {
   const stopped = step.keepStopped.join(' and ');
   if (step.why === 'newerInstance') {
     const keep = stopped === '' ? '' : ` Keep ${stopped} stopped until then.`;
-    return `${start} It was last seen in a newer instance, whose data the reachable servers lack.${keep} If ${server} is permanently lost, restart the other servers to continue with their older data.`;
+    const without =
+      step.yielding === undefined
+        ? 'restart the other servers'
+        : `run \`lic recover --other-gone\` on ${step.yielding}`;
+    return `${start} It was last seen in a newer instance, whose data the reachable servers lack.${keep} If ${server} is permanently lost, ${without} to continue with the older data.`;
   }
   const when = step.after.length === 0 ? start : `Start ${server} only after ${step.after.join(' and ')} has rejoined.`;
   if (stopped === '') return when;

@@ -10,8 +10,13 @@ export type Step = StepKind & {
 type StepKind =
   /** A server of the instance does not answer. */
   | { readonly action: 'start'; readonly why: 'unreachable' }
-  /** The server was last seen in an instance that is newer than all that can be reached. */
-  | { readonly action: 'start'; readonly why: 'newerInstance'; readonly keepStopped: readonly string[] }
+  /** The server was last seen in an instance that is newer than all that can be reached. `yielding`: a server that yields. */
+  | {
+      readonly action: 'start';
+      readonly why: 'newerInstance';
+      readonly keepStopped: readonly string[];
+      readonly yielding: string | undefined;
+    }
   /** The server has missed the beginning of the instance. `after`: the servers that rejoin before it starts. */
   | {
       readonly action: 'start';

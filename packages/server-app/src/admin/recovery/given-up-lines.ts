@@ -71,9 +71,10 @@ export function givenUpLines(givenUp: GivenUp, { server, join }: Record<'server'
           'Another server of this instance has already rejoined. Its preview had the same entries, unless it had lost its data or lacked the newest ones. Skip the entries that you have dealt with.',
         ]
       : [];
-  const heading =
-    lists.length > 0
-      ? `Nothing is merged. The instance of ${server} loses the following:`
+  const nothing =
+    givenUp.sharedRecords === null
+      ? `It is not known what exists on ${server} but not on ${join}.`
       : `No checkouts, borrowed seats, consumed units or changes were found that exist on ${server} but not on ${join}.`;
+  const heading = lists.length > 0 ? `Nothing is merged. The instance of ${server} loses the following:` : nothing;
   return [heading, ...lists, ...[...repeated, ...givenUp.unknown].map((sentence) => `Note: ${sentence}`)];
 }

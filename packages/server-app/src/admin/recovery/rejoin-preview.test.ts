@@ -141,6 +141,7 @@ it('prints only the lists that have entries, and counts the entries that it leav
   const names = { server: 'ash', join: 'cedar' };
   const nothing = await givenUpAfter(sharedFork);
   expect(givenUpLines(nothing, names)).toEqual([expect.stringMatching(/^No checkouts/)]);
+  expect(givenUpLines(await givenUpAfter(undefined), names)[0]).toMatch(/^It is not known/);
   const lists = { seats: { count: 3, first: ['ann'] }, borrows: { count: 1, first: ['bob'] } };
   expect(givenUpLines({ ...nothing, ...lists }, names)).toEqual([
     expect.stringContaining('ash loses the following'),

@@ -4,6 +4,7 @@ import type { ServerState } from '@lic/protocol';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { consumptionLimits, firstConsumptions } from './first-consumptions.ts';
+import { peerLimits } from './peer-frames.ts';
 import { makeMembers, startPeers } from './peer-triad.test.fixture.ts';
 import { type CountedUnits, RecordComparisons } from './record-comparisons.ts';
 import type { RecordQuestions, RivalHandler } from './rival-exchange.ts';
@@ -105,7 +106,8 @@ it('takes a limited number of consumptions that have no ids', async () => {
   expect(marks).toHaveLength(comparedMax);
 });
 
-it('compares over the network, and both sides see the offer of the other', async () => {
+/** Two instances that meet over the network. */
+async function meeting() {
   const world = createVirtualWorld({ seed: 1 });
   const network = createMemoryNetwork({ world, latency: { minMs: 1, maxMs: 1 } });
   const members = await makeMembers(ed25519Scheme, 2);
@@ -128,9 +130,23 @@ it('compares over the network, and both sides see the offer of the other', async
     return { ...server, id };
   };
   const [b, a] = [await start(1, 'b'), await start(0, 'a')];
+  return { world, a, b, seen };
+}
+
+it('compares over the network, and both sides see the offer of the other', async () => {
+  const { world, a, b, seen } = await meeting();
   let counted: CountedUnits | undefined;
   void a.comparisons.unitsAt(b.id, question).then((found) => (counted = found));
   await world.run({ forMs: 2 * timing.roundMs, until: () => counted !== undefined });
   expect(counted).toMatchObject({ units: { length: 4_000 }, isComplete: true });
   expect([...seen]).toEqual([`b sees "none" of ${'a'.repeat(22)}`, `a sees "unknown" of ${'b'.repeat(22)}`]);
+});
+
+it('drops an answer that exceeds the limit of a meeting', async () => {
+  const { world, a, b } = await meeting();
+  const units = Array.from({ length: peerLimits.meetingBytesMax / 8 }, (): [string, number] => ['request', 1]);
+  b.comparisons.requestsOf = async () => ({ units, withoutId: 0, next: null });
+  const inquiry = a.comparisons.unitsAt(b.id, question);
+  await world.run({ forMs: 5_000 });
+  expect(await inquiry).toMatchObject({ units: [], isComplete: false });
 });

@@ -13,8 +13,7 @@ const siteA = ['primary', 'secondary-1'];
 async function previewOf(cluster: Cluster, rank: number, other: number) {
   const answer = await rejoin(cluster, rank, other, { dryRun: true });
   if (answer.t !== 'adminAnswer') throw new Error(JSON.stringify(answer));
-  const { givenUp, lines = [] } = verbResults.rejoin.parse(answer.result);
-  return { ...givenUp, text: lines.join('\n') };
+  return { ...verbResults.rejoin.parse(answer.result).givenUp };
 }
 
 const idOf = (key: string): string => key.padEnd(22, '_');
@@ -146,6 +145,15 @@ describe('the newer data of a server without a leader', { tags: 'slow' }, () => 
       partner.kill();
       partner.disk.rollback(copy);
       await cluster.run(3_000);
+    },
+    async 'its log is damaged'(cluster) {
+      const server = cluster.server(3);
+      // The damage is in the entries that follow the newer data.
+      const session = await cluster.session(server);
+      for (let turn = 0; turn < 100; turn++) await session.checkin((await session.hold()).id);
+      server.kill();
+      expect(server.disk.damage()).toBeDefined();
+      await start(cluster, server);
     },
     async 'it has restarted without its partner'(cluster) {
       await faults['its partner was restored from an old copy']?.(cluster);
