@@ -116,9 +116,9 @@ it('the preview has the entries of a log that its server has not applied', { tag
   await cluster.run(3_000);
   // The usage files are not synced.
   for (const rank of [1, 2]) cluster.server(rank).kill({ lose: 'all-unsynced' });
-  cluster.network.heal();
   await recover(cluster, cluster.server(3));
   await cluster.run(openingMs);
+  cluster.network.heal();
   for (const rank of [1, 2]) {
     await start(cluster, cluster.server(rank));
     await cluster.run(2_000);
