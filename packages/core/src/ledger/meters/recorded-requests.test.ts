@@ -44,7 +44,7 @@ describe('the record of a refund', () => {
     const consumed = recordsOf(fixture).find(({ kind }) => kind === 'consumed');
     const { request, host, at: since } = consumed ?? {};
     expect(lines.map(({ line }) => JSON.parse(line))).toMatchObject([
-      { kind: 'unconsumed', user: 'ann', project: 'bridge', count: 10, request, host, since },
+      { kind: 'unconsumed', user: 'user-ann', project: 'bridge', count: 10, request, host, since },
     ]);
     expect(JSON.stringify([consumed, lines])).not.toContain(consumption);
     expect(JSON.stringify(answer)).not.toContain(request);
