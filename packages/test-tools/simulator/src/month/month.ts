@@ -27,6 +27,9 @@ interface Month extends Scene {
   readonly staff: Staff | undefined;
 }
 
+/** How likely the servers are switched off between two episodes. */
+const switchOffChance = 0.3;
+
 /** Plays the month of a seed. Only one month at a time may run in a process. */
 export function playMonth(seed: number, trace?: (line: string) => void): Promise<MonthOutcome> {
   return inSandbox(async (directory) => {
@@ -49,7 +52,13 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
       if (plan.reservations.length > 0) await applyPolicy({ ...scene, plan, site, team, staff });
       await team.showStatus();
       for (const beginsMs of plan.episodesMs) {
-        await timeline.skip(beginsMs, [...site.processes, ...team.processes]);
+        const skip = () => timeline.skip(beginsMs, [...site.processes, ...team.processes]);
+        // A provisional step would keep the seat of a borrow that expires meanwhile.
+        const hasBorrows = scene.knowledge.seatsSince(timeline.nowMs).length > 0;
+        if (!hasBorrows && timeline.world.random.fork(`off/${beginsMs}`).chance(switchOffChance)) {
+          scene.findings.count('days switched off');
+          await site.switchOff(skip);
+        } else await skip();
         timeline.note('an episode begins');
         await team.work(() => playHappenings({ ...scene, plan, site, team, staff }, beginsMs));
       }

@@ -85,6 +85,21 @@ export class Site {
     });
   }
 
+  /** Keeps the hosting process or all servers switched off while `meanwhile` runs. */
+  async switchOff(meanwhile: () => Promise<void>): Promise<void> {
+    const { timeline, knowledge } = this.#scene;
+    const own = this.#own;
+    await knowledge.serverDown.during(async () => {
+      timeline.note('the servers are switched off');
+      if (own === undefined) await this.#hosting?.stop('silence');
+      else for (const server of own.servers) await own.stop(server, 'silence');
+      await meanwhile();
+      await (own ?? this.#hosting)?.start();
+      timeline.note('the servers are switched on');
+      if (knowledge.place === 'hosted') knowledge.mayWakeUntilMs = knowledge.nowMs + knowledge.holdMs;
+    });
+  }
+
   async restartOffice(meanwhile: () => void): Promise<void> {
     const { timeline, knowledge, vendor } = this.#scene;
     await knowledge.officeDown.during(async () => {
