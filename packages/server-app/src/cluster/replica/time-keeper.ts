@@ -14,7 +14,7 @@ interface TimeKeeperParts extends Pick<ServerContext, 'runtime' | 'logger' | 'le
   readonly gate: { wait(): Promise<void> | undefined };
 }
 
-export const keeperLimits = {
+const keeperLimits = {
   /** License time and served time may differ by this much before the log says so, ms. */
   divergenceMsMax: 1_000,
   /** While seats are held, the leader logs that it runs if the usage record has not grown for this long, ms. */

@@ -6,7 +6,7 @@ export const gapsSchema = z.array(
   z.object({ fromMs: z.number(), toMs: z.number(), step: z.enum(['start', 'agreed', 'accepted']).optional() }),
 );
 
-export const gapLimits = {
+const gapLimits = {
   /** A shorter gap is an ordinary restart, or only the age of the stored time, ms. */
   gapMsMin: 120_000,
   /** How many gaps are remembered for the customers that sleep. */
