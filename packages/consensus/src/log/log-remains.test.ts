@@ -1,3 +1,4 @@
+import { errorCode } from '@lic/interfaces';
 import type { SimulatedDisk } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { segmentName } from './segment-files.ts';
@@ -121,6 +122,20 @@ describe('copies', () => {
     const copied = new Uint8Array(bytes.byteLength);
     await (await disk.fileSystem().open(`${tornCopy}/${segmentName(1)}`, 'read')).read(copied, copied.byteLength, 0);
     expect(copied).toEqual(bytes);
+  });
+
+  it.for([
+    ['EACCES', 'opened'],
+    ['EROFS', 'opened'],
+    ['EMFILE', 'STORE_BLOCKED'],
+  ])('of a torn tail are left out only if they can never be written: %s', async ([code, outcome]) => {
+    const disk = await withoutSeal();
+    damageEntry(disk, 2);
+    const inner = disk.fileSystem();
+    const makeFolder = (path: string): Promise<void> =>
+      path === '/store' ? inner.makeFolder(path) : Promise.reject(Object.assign(new Error(code), { code }));
+    const store = storeOn(disk, { fileSystem: { ...inner, makeFolder } });
+    expect(await store.open().then(() => 'opened', errorCode)).toBe(outcome);
   });
 
   it('are not made for a log that merely lacks its seal', async () => {

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import {
+  errorCode,
   type FileSystem,
   isLicError,
   type LostEntries,
@@ -60,6 +61,9 @@ interface DamagedDirectory {
 const wipingNames = { all: 'wiping', log: 'wiping-log' } as const;
 
 type WipeScope = keyof typeof wipingNames;
+
+/** The errors of a directory in which this process may not write. */
+const deniedCodes = ['EACCES', 'EPERM', 'EROFS'];
 
 /** The directory of a store: opens, wipes and salvages it, and keeps its snapshots and the owner's record. */
 export class StoreDirectory {
@@ -307,13 +311,15 @@ export class StoreDirectory {
 
   /**
    * Damage to the last batch looks like a torn tail until a seal follows it. A full disk is the usual cause of a torn
-   * write, and must not keep the server down, so there is no copy then.
+   * write, and must not keep the server down, so there is no copy then. Nor is there one if the store may write only
+   * inside its own directory.
    */
   async #keepTornTail(): Promise<string | undefined> {
     try {
       return await this.keepCopy(asideName(this.#place.now()), 'torn');
     } catch (error) {
-      if (isLicError(error, 'STORE_FULL')) return undefined;
+      const isDenied = isLicError(error) && deniedCodes.includes(errorCode(error.cause));
+      if (isDenied || isLicError(error, 'STORE_FULL')) return undefined;
       throw error;
     }
   }
