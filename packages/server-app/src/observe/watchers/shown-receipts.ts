@@ -11,11 +11,11 @@ type ShownReceiptsParts = Pick<
 
 /** Verifies the receipts that clients show. Each names a record that was committed, which the log must still have. */
 export class ShownReceipts {
-  /** Called with each authentic receipt that is newer than all before it, and so covers them. */
+  /** Called with each authentic receipt that the previous one does not cover. */
   onProof: ((mark: UsageMark) => void) | undefined;
   readonly #parts: ShownReceiptsParts;
   readonly #startedMs: number;
-  #newestMs = 0;
+  #last = { records: 0, atMs: 0 };
 
   constructor(parts: ShownReceiptsParts) {
     this.#parts = parts;
@@ -31,18 +31,23 @@ export class ShownReceipts {
   shown(text: string): void {
     const { ledger, roster, peers, options, logger } = this.#parts;
     const receipt = parseReceipt(text);
-    if (receipt === undefined || receipt.atMs <= this.#newestMs || peers.instance === null) return;
+    if (receipt === undefined || this.#isCovered(receipt) || peers.instance === null) return;
     const { records, hash, atMs } = receipt;
     // The usual case after a failover costs nothing: this server was running when the receipt was signed.
     if (atMs > this.#startedMs && records <= ledger.usage().records) return;
     if (!roster.isServer(receipt.key)) return;
     isSigned(receipt, peers.instance, options.scheme).then(
       (isValid) => {
-        if (!isValid || atMs <= this.#newestMs || this.onProof === undefined) return;
-        this.#newestMs = atMs;
+        if (!isValid || this.#isCovered(receipt) || this.onProof === undefined) return;
+        this.#last = { records, atMs };
         this.onProof({ records, hash, atMs });
       },
       (error: unknown) => logger.debug('a receipt could not be verified', { code: errorCode(error) }),
     );
+  }
+
+  /** Neither number alone orders receipts: a recovery reuses record numbers, and a reset sets license time back. */
+  #isCovered({ records, atMs }: UsageMark): boolean {
+    return records <= this.#last.records && atMs <= this.#last.atMs;
   }
 }
