@@ -1,6 +1,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, chownSync, cpSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  cpSync,
+  linkSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -72,6 +83,14 @@ describe.skipIf(process.platform === 'win32')('on Unix (needs Unix)', () => {
     symlinkSync(`${path}-target`, path);
     expect(() => tryLockFile(path)).toThrow('ELOOP');
     expect(() => readFileSync(`${path}-target`)).toThrow('ENOENT');
+  });
+
+  it('overwrites no file that has another name too', () => {
+    const path = newPath();
+    writeFileSync(`${path}-other`, 'contents');
+    linkSync(`${path}-other`, path);
+    tryLockFile(path)?.release();
+    expect(readFileSync(`${path}-other`, 'utf8')).toBe('contents');
   });
 
   it.for([

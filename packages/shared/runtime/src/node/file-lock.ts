@@ -50,6 +50,8 @@ export function tryLockFile(path: string): FileLock | undefined {
   const descriptor = lockedDescriptor(path, () => create(path) ?? openExisting(path));
   if (descriptor === undefined) return undefined;
   attempt(() => {
+    // In a shared directory, another account may have made the name a hard link to a file of this one.
+    if (fstatSync(descriptor).nlink > 1) return;
     ftruncateSync(descriptor);
     writeSync(descriptor, `process ${process.pid} on ${hostname()}\n`, 0);
   });
