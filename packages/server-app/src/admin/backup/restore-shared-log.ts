@@ -24,6 +24,7 @@ export async function restoreSharedLog(options: SharedRestoreOptions): Promise<R
   const { runtime, ledger, license, seed } = options;
   const added = [...install(ledger, license)];
   const { ledgerVersion, licenseTimeMs } = ledger.summary();
+  // An earlier version would count the step as use, so it is left to the servers, which raise the version first.
   const takesSteps = ledgerVersion >= timeStepsVersion;
   const at = takesSteps ? Math.max(licenseTimeMs, Math.floor(runtime.now())) : licenseTimeMs;
   if (takesSteps) added.push(...applyTo(ledger, { kind: 'clock', at, ranMs: 0, step: 'accepted' }));

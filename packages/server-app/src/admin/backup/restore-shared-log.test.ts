@@ -1,0 +1,42 @@
+import { verifyLicenses } from '@lic/core';
+import { createLedger, timeStepsVersion } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces/internal';
+import { SimulatedDisk } from '@lic/testkit';
+import { expect, it } from 'vitest';
+import { licensesOf } from '../../cluster/license/licenses-of.ts';
+import { vendors } from '../../sessions/testing/licenses.ts';
+import { TestTriad } from '../../sessions/testing/test-triad.ts';
+import { applyTo } from './restore-data-directory.ts';
+import { restoreSharedLog } from './restore-shared-log.ts';
+
+it.for([timeStepsVersion - 1, timeStepsVersion])(
+  'an old backup of ledger version %i moves to the present only if the step is not counted as use',
+  async (ledgerVersion) => {
+    const triad = await TestTriad.start();
+    const { runtime, licenseFile } = triad;
+    const license = await verifyLicenses(licenseFile, vendors.first.publicKey);
+    const ledger = createLedger({ verifyLicense: () => {} });
+    const nowMs = Math.floor(runtime.now());
+    const backupMs = nowMs - 100 * dayMs;
+    const opened = applyTo(ledger, {
+      kind: 'open',
+      at: backupMs,
+      ...licensesOf(license),
+      settings: triad.ledger.summary().settings,
+      isNew: true,
+      ledgerVersion,
+    });
+    async function* usageLines() {
+      yield opened.map(({ line }) => line);
+    }
+    const usage = { fileSystem: new SimulatedDisk().fileSystem(), folder: '/usage' };
+    await restoreSharedLog({ runtime, ledger, license, usage, usageLines: usageLines(), seed: async () => {} });
+    const atMs = ledgerVersion < timeStepsVersion ? backupMs : nowMs;
+    expect(ledger.summary()).toMatchObject({
+      ledgerVersion,
+      isOpen: false,
+      licenseTimeMs: atMs,
+      recoveredAtMs: atMs,
+    });
+  },
+);
