@@ -57,3 +57,17 @@ describe.each([
     expect(await (await currentProcess({ ...silent, pid: 8 })).isAlive(owner)).toBe(true);
   });
 });
+
+it.for([
+  ['services.exe', false],
+  ['lic.exe', true],
+] as const)('on Windows, %s with a hidden start time counts as the owner: %s', async ([program, isOwner]) => {
+  const self = await currentProcess({
+    platform: 'win32',
+    pid: 8,
+    readText: () => undefined,
+    kill: () => true,
+    run: async (tool) => (tool === 'tasklist.exe' ? `"node.exe","77"\r\n"${program}","7","Services"\r\n` : undefined),
+  });
+  expect(await self.isAlive({ pid: 7, startedAt: '133', bootId: '0' })).toBe(isOwner);
+});

@@ -60,7 +60,8 @@ async function toolStart(table: ProcessTable, pid: number): Promise<string | und
 /** False only if Windows names the program of a process, and that is not one that runs lic. */
 async function mayBeLic(table: ProcessTable, pid: number): Promise<boolean> {
   if (table.platform !== 'win32') return true;
-  const list = await table.run('tasklist.exe', ['/fo', 'csv', '/nh']);
+  // Wine prints UTF-16.
+  const list = (await table.run('tasklist.exe', ['/fo', 'csv', '/nh']))?.replaceAll('\0', '');
   const program = new RegExp(`^"([^"]+)","${pid}"`, 'm').exec(list ?? '')?.[1]?.toLowerCase();
   return program === undefined || ['lic.exe', 'node.exe', basename(process.execPath).toLowerCase()].includes(program);
 }
