@@ -23,7 +23,7 @@ function partsIn(state: ConsensusState, runtime: Runtime): Omit<LostEntriesCheck
     ledger: { ...ledger, usage: () => ({ ...ledger.usage(), records: 3, hash: 'third' }) },
     status: { onChange() {}, view: () => viewIn(state), consensus, isServing: false },
     suspensions: { isSuspended: false },
-    usage: { hashOf: hang },
+    usage: { hashOf: hang, open: hang },
     recover: hang,
   };
 }

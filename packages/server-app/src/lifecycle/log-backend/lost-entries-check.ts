@@ -1,12 +1,12 @@
 import { errorCode, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
-import { sleep } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { quietRounds } from '../../cluster/replica/quiet-rounds.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
 import type { LossCheck, RecoveryCause } from '../../sessions/leadership-term.ts';
-import { lacksRecord, type RecordWitnesses } from '../../usage/lacks-record.ts';
+import { lacksRecord } from '../../usage/lacks-record.ts';
 import type { UsageMark } from '../../usage/usage-mark.ts';
+import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { type Position, witnessedPosition } from './position.ts';
 import { PositionExchange, type PositionExchangeParts } from './position-exchange.ts';
 import { RecoveryCover, type RecoveryCoverParts } from './recovery-cover.ts';
@@ -30,8 +30,8 @@ interface Report {
 export type LostEntriesCheckParts = PositionExchangeParts &
   RecoveryCoverParts &
   RollbackNoticeParts &
-  Pick<RecordWitnesses, 'usage'> &
   Pick<ServerContext, 'timing'> & {
+    readonly usage: Pick<UsageRecorder, 'hashOf' | 'open'> | undefined;
     readonly status: Pick<ServerContext['status'], 'onChange' | 'isServing'>;
     /** The last record that the usage files had before this run, if the log continues them. Never rejects. */
     readonly lastOwnRecord: () => Promise<UsageMark | undefined>;
@@ -57,7 +57,7 @@ export class LostEntriesCheck implements LossCheck {
   /** Settles when this server's own files have been read. Undefined afterwards. */
   #reading: Promise<void> | undefined;
   #timer: Timer | undefined;
-  #isChecking = false;
+  #checking: Promise<void> | undefined;
   #isGateClosed = false;
   #isStopped = false;
 
@@ -102,10 +102,7 @@ export class LostEntriesCheck implements LossCheck {
   async beforeServing(): Promise<boolean> {
     const { runtime, ledger, logRules } = this.#parts;
     const untilMs = (this.#firstLeaderMs ?? runtime.monotonic()) + waitMsMax;
-    while (this.#isAwaitingEvidence() && runtime.monotonic() < untilMs && !this.#isStopped) {
-      this.#run();
-      await sleep(runtime, pollMs);
-    }
+    await this.#waitWhile(() => this.#isAwaitingEvidence() && runtime.monotonic() < untilMs);
     // This server may have been cut off during a restore. It asks again, but a failover does not wait for that.
     if (logRules.canLoseEntriesUnnoticed) this.#exchange.forgetAnswers();
     this.#runLater();
@@ -204,16 +201,11 @@ export class LostEntriesCheck implements LossCheck {
 
   /** Delays the sessions' proposals while this server leads and its log is in doubt. */
   #guardGrants(): void {
-    const { runtime, status } = this.#parts;
+    const { status } = this.#parts;
     const mustWait = (): boolean => !this.#isStopped && this.#isInDoubt && status.view().state === 'in-control';
     if (this.#isGateClosed || !mustWait()) return;
     this.#isGateClosed = true;
-    const untilSettled = async (): Promise<void> => {
-      while (mustWait()) {
-        void this.#check();
-        await sleep(runtime, pollMs);
-      }
-    };
+    const untilSettled = (): Promise<void> => this.#waitWhile(mustWait);
     void this.#gate.closedDuring(untilSettled).then(() => {
       this.#isGateClosed = false;
       // Another position may have arrived while the gate opened.
@@ -221,17 +213,41 @@ export class LostEntriesCheck implements LossCheck {
     });
   }
 
+  /** Resolves as soon as a comparison has ended the need to wait, so that an intact log costs no timer. */
+  async #waitWhile(mustWait: () => boolean): Promise<void> {
+    const { runtime, usage } = this.#parts;
+    const compare = async (): Promise<void> => {
+      await this.#reading;
+      await this.#check();
+      if (!mustWait() || this.#open().every(({ verdict }) => verdict !== 'unchecked')) return;
+      // An older record can be compared only once the replayed lines are in the files.
+      await usage?.open().catch(() => {});
+      await this.#check();
+    };
+    while (mustWait() && !this.#isStopped)
+      await new Promise<void>((resolve) => {
+        const poll = runtime.setTimer(pollMs, resolve);
+        void compare().then(() => {
+          if (mustWait()) return;
+          poll.cancel();
+          resolve();
+        });
+      });
+  }
+
   /** Checks the reports in the background. A leader also recovers on proof that comes after its first grant. */
-  async #check(): Promise<void> {
+  #check(): Promise<void> | undefined {
     const { status, logger, recover } = this.#parts;
-    if (this.#isChecking || this.#open().length === 0) return;
-    this.#isChecking = true;
-    try {
-      if ((await this.#findLoss(this.#open())) && status.isServing) await recover();
-    } catch (error) {
-      logger.debug('the log could not be checked for lost entries', { code: errorCode(error) });
-    }
-    this.#isChecking = false;
+    if (this.#checking !== undefined || this.#open().length === 0) return this.#checking;
+    this.#checking = this.#findLoss(this.#open())
+      .then((isLost) => (isLost && status.isServing ? recover() : undefined))
+      .catch((error: unknown) =>
+        logger.debug('the log could not be checked for lost entries', { code: errorCode(error) }),
+      )
+      .finally(() => {
+        this.#checking = undefined;
+      });
+    return this.#checking;
   }
 
   /** Compares these reports with the log, and returns whether any loss is proved that no recovery covers. */

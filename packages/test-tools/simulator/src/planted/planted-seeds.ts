@@ -77,6 +77,7 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'closed-suite-ignored': { seed: 19, seconds: 20, seeds: 1, promise: 'I3' },
   'running-wait-forgotten': { seed: 60, seconds: 20, seeds: 1, promise: 'I3' },
   'stale-instance-ends-sessions': { seed: 16, seconds: 20, seeds: 16, promise: 'kept' },
+  'yielding-ends-by-timer': { seed: 3, seconds: 20, seeds: 3, promise: 'I3' },
   'second-old-server-started': { seed: 11, seconds: 20, seeds: 11, promise: 'advice' },
   'units-recorded-twice': { seed: 2, seconds: 20, seeds: 2, promise: 'usage' },
   'returned-borrow-unlisted': { seed: 2, seconds: 20, seeds: 2, promise: 'advice' },

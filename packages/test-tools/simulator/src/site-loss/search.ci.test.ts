@@ -25,6 +25,9 @@ it.each<[number, SiteLossPath[]]>([
   [93, ['advice from a lone old server', 'units on the lists of two servers', 'a listed borrow is presented']],
   // A command connects to a server just as it restarts after its rejoin.
   [688754396, ['advice with alternatives']],
+  [175, ['a refused confirmation', 'a confirmation after the loss of the rival']],
+  // Under this seed's ledger version, the log has no place for the rival.
+  [394, ['a link fails again after yielding', 'an advised confirmation']],
   [1180, ['both old servers boot on their own', 'an old instance yields', 'advice with alternatives']],
 ])('the advice can be followed with seed %i', async (seed, paths) => {
   const { violation, rarePaths, trace } = await playSiteLoss(generateScenario(seed), 60);

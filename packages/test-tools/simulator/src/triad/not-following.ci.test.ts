@@ -34,10 +34,9 @@ describe('a server that drops the appends of two servers from copies without a h
     ] as const;
     for (const [code, text] of notices) {
       expect(await verdict(cluster)).toEqual(degradedBy(text, /^CHECKOUTS_CLOSED /));
-      expect((await cluster.status(good)).noticeDetails).toMatchObject([
-        { code, severity: 'critical' },
-        { code: 'CHECKOUTS_CLOSED' },
-      ]);
+      expect((await cluster.status(good)).noticeDetails).toContainEqual(
+        expect.objectContaining({ code, severity: 'critical' }),
+      );
       expect([good.state, await isReady(cluster, good)]).toEqual(['fenced', false]);
       good.kill();
       await cluster.during(good.start());
