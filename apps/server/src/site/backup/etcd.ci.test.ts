@@ -12,8 +12,9 @@ it('a backup carries a triad from its own disks into etcd', { timeout: 60_000 },
   skip(whyNoLocalCluster() !== undefined, whyNoLocalCluster());
   await using cluster = await startLocalCluster({ runtime, members: 1 });
   await using site = await InProcessTriad.start([compare, render]);
-  const at = (name) => site.folder.at(name);
-  const restore = (...more) => lic('restore', at('backup.gz'), '-c', site.at(2, 'config.yaml'), '--json', ...more);
+  const at = (name: string) => site.folder.at(name);
+  const restore = (...more: string[]) =>
+    lic('restore', at('backup.gz'), '-c', site.at(2, 'config.yaml'), '--json', ...more);
   await writeFile(at('policy.yaml'), 'policy: 1\nfeatures: { compare: { max: [{ user: eve, count: 1 }] } }\n');
   for (const command of [
     ['policy', 'apply', at('policy.yaml')],
