@@ -60,7 +60,7 @@ describe('ProcessClock', () => {
     runtime.stepWall(dayMs);
     const restarted = await open();
     await world.run({ forMs: minutes * minuteMs });
-    expect(restarted.finalTimeMs()).toBe(runtime.now() - dayMs + aheadMs);
+    expect(restarted.gaps().map(({ step }) => step)).toEqual([aheadMs === 0 ? 'start' : undefined]);
     runtime.stepWall(-dayMs);
     expect(restarted.runtime.now()).toBe(runtime.now() + aheadMs);
     await restarted.close();

@@ -94,12 +94,6 @@ export class ProcessClock {
     return this.#gaps.map((gap) => (provisional.includes(gap) ? gap : asFinal(gap)));
   }
 
-  /** License time without the steps that are still provisional. Whatever can't be undone goes by this time. */
-  finalTimeMs(): number {
-    const { stampMs } = this.#decide();
-    return provisionalGaps(this.#gaps, stampMs).reduce((ms, gap) => ms - lengthOf(gap), stampMs);
-  }
-
   /** An operator accepts the leap. Resolves once that is stored. */
   accept(): Promise<void> {
     this.#decide();

@@ -104,13 +104,11 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   });
   const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.vendor.adopt());
   const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt });
-  // A provisional step deletes no file.
-  const finalRuntime = withNow(runtime, () => clock.finalTimeMs());
   const keepDays = options.usageKeepDays;
   const retention =
     keepDays === undefined
       ? undefined
-      : new UsageRetention({ runtime: finalRuntime, logger, counts, storage, keepDays });
+      : new UsageRetention({ runtime, logger, counts, storage, keepDays, timeGaps: () => clock.gaps() });
   const dailyUsage = { baseBytes: options.usageDailyBytes, onSlowed: () => void counts.slowedRequests++ };
   let stopped: Promise<void> | undefined;
 

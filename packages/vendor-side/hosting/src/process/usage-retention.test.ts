@@ -1,6 +1,7 @@
 import { checkUsage } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
+import type { TimeGap } from '@lic/server-app/internal';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
@@ -39,8 +40,8 @@ async function afterThreeVisits() {
     storage,
     counts,
     files: () => usageNames(customer.storage.usage),
-    retain: (keepDays: number) =>
-      new UsageRetention({ runtime, logger: silentLogger, counts, storage: { ...storage, pruneUsage }, keepDays }),
+    retain: (keepDays: number, gaps: readonly TimeGap[] = []) =>
+      new UsageRetention({ runtime, logger: silentLogger, counts, storage: { ...storage, pruneUsage }, keepDays, timeGaps: () => gaps }),
   };
 }
 
@@ -58,6 +59,17 @@ async function expectValidRest(customer: TestCustomer): Promise<void> {
 }
 
 describe('the retention of usage records', { tags: 'slow' }, () => {
+  it("does not let a step of the process's clock age the files of a sleeping customer", async () => {
+    const { customer, files, retain } = await afterThreeVisits();
+    const before = await files();
+    const toMs = customer.runtime.now();
+    retain(25, [{ fromMs: toMs - 9 * dayMs, toMs, step: 'accepted' }]);
+    await customer.pass(3 * dayMs);
+    expect(await files()).toEqual(before);
+    await customer.pass(3 * dayMs);
+    expect(await files()).toEqual(before.slice(1));
+  });
+
   it("deletes a sleeping customer's files as they age, but never the newest, and the rest verifies", async () => {
     const { customer, counts, files, retain } = await afterThreeVisits();
     const before = await files();

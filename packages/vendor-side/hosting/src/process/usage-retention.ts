@@ -1,7 +1,9 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { dayMs } from '@lic/interfaces/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { oldUsageFiles } from '@lic/server-app/internal';
+import { oldUsageFiles, type TimeGap } from '@lic/server-app/internal';
 import type { DeleteOldUsage } from '../customer/customer-server-contract.ts';
+import { lengthOf } from '../customer/time-gaps.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
@@ -13,6 +15,21 @@ interface UsageRetentionParts {
   readonly counts: Pick<HostingCounts, 'failures'>;
   readonly storage: Pick<HostingStorage, 'labels' | 'pruneUsage'>;
   readonly keepDays: number;
+  /** The process's downtimes and steps, of which the files of a sleeping customer know nothing. */
+  readonly timeGaps: () => readonly TimeGap[];
+}
+
+/** License time without what a wrong clock may have added lately: all steps, and the longest downtime. */
+function cautiousTimeMs({ runtime, keepDays, timeGaps }: UsageRetentionParts): number {
+  const nowMs = runtime.now();
+  let stepsMs = 0;
+  let downtimeMs = 0;
+  for (const gap of timeGaps().toReversed()) {
+    if (gap.toMs < nowMs - stepsMs - downtimeMs - (keepDays + 1) * dayMs) break;
+    if (gap.step === undefined) downtimeMs = Math.max(downtimeMs, lengthOf(gap));
+    else stepsMs += lengthOf(gap);
+  }
+  return nowMs - stepsMs - downtimeMs;
 }
 
 /**
@@ -69,8 +86,8 @@ export class UsageRetention {
 
   /** Returns the number of deleted files. Never rejects, so that one customer's damage does not stop the sweep. */
   async #prune(label: string): Promise<number> {
-    const { runtime, logger, counts, storage, keepDays } = this.#parts;
-    const nowMs = runtime.now();
+    const { logger, counts, storage, keepDays } = this.#parts;
+    const nowMs = cautiousTimeMs(this.#parts);
     const deleteInServer = this.#servers.get(label);
     try {
       if (deleteInServer !== undefined) return await deleteInServer(nowMs, keepDays);
