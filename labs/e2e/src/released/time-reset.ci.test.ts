@@ -26,7 +26,8 @@ describePreviousRelease((released) => {
       commandOf: () => ['env', `CLOCK_SHIFT_FILE=${folder.at('shift')}`, ...node, today.lic],
     });
     const site = (...args: readonly string[]) => runLic([...args, '--dir', triad.triadPath]);
-    const office = (...args: readonly string[]) => runLic(args, { LIC_OFFICE: folder.at('office') }, '', released().lic);
+    const office = (...args: readonly string[]) =>
+      runLic(args, { LIC_OFFICE: folder.at('office') }, '', released().lic);
     const isAhead = async () => Date.parse((await triad.status()).licenseTime ?? '') > Date.now() + dayMs;
     const { id, vendor, licensee } = parseLicense(await readFile(join(triad.triadPath, 'license.json'), 'utf8'));
     await office('office', 'init', '--vendor', vendor);
@@ -51,6 +52,5 @@ describePreviousRelease((released) => {
     expect(checked.stdout + checked.stderr).toContain('The servers recorded TIME_RESET once.');
     expect(await site('backup', folder.at('triad.backup'))).toMatchObject({ code: 0 });
     expect(await runLic(['restore', folder.at('triad.backup'), '--check'])).toMatchObject({ code: 0 });
-    let out=''; for (const a of [['report'],['report','--no-verify'],['report','--acts'],['report','export','--format','csv'],['report','verify']]) { const r=await site(...a); out+=r.stdout+r.stderr; } out+=checked.stdout+(await runLic(['report', triad.dataOf('primary')])).stdout+(await import('node:child_process')).execSync(`sha256sum ${triad.dataOf('primary')}/usage/*.jsonl ${triad.dataOf('secondary-1')}/usage/*.jsonl`); await writeFile('/tmp/use-try.txt',out); //TRY
   });
 });

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createReadStream, type Stats } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { UsageLines } from '@lic/core';
@@ -28,16 +28,25 @@ export interface ReadOptions {
  * @throws `USAGE` if a file can't be read or a directory has no record files.
  */
 export async function* linesOfPaths(paths: readonly string[], options: ReadOptions = {}): AsyncGenerator<UsageLines> {
-  for (const path of paths) for (const file of await filesOf(path, options)) yield* linesOfFile(file);
+  for (const path of inRecordOrder(paths)) for (const file of await filesOf(path, options)) yield* linesOfFile(file);
 }
+
+/** A shell expands `*.jsonl` in the order of names, whose days go back at a reset of license time. */
+function inRecordOrder(paths: readonly string[]): readonly string[] {
+  const isNext = (path: string, last = path): boolean => dirname(path) === dirname(last) && path >= last;
+  const isExpanded = paths.every((path, at) => firstOf(path) !== undefined && isNext(path, paths[at - 1]));
+  return isExpanded ? paths.toSorted((a, b) => firstOf(a)! - firstOf(b)!) : paths;
+}
+
+const firstOf = (path: string): number | undefined => readUsageFileName(basename(path, gzipSuffix))?.first;
 
 /** The files of a directory in the order of their records, or the file itself. */
 export async function filesOf(path: string, options: ReadOptions = {}): Promise<readonly string[]> {
   const names = path === '-' ? undefined : await namesIn(path, options);
   if (names === undefined) return [path];
   const files = names.flatMap((name) => {
-    const known = readUsageFileName(name.endsWith(gzipSuffix) ? name.slice(0, -gzipSuffix.length) : name);
-    return known === undefined ? [] : [{ file: join(path, name), first: known.first }];
+    const first = firstOf(name);
+    return first === undefined ? [] : [{ file: join(path, name), first }];
   });
   if (files.length > 0) return files.sort((a, b) => a.first - b.first).map(({ file }) => file);
   if (names.includes(usageFolder)) return filesOf(join(path, usageFolder), options);

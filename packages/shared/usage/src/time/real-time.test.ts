@@ -1,11 +1,13 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { checkUsage } from '@lic/core';
 import { parseUsageLine } from '@lic/core/internal';
 import { hourMs } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
+import { linesOfPaths } from '../node/record-files.ts';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';
 import { createMask } from '../records/mask.ts';
@@ -178,6 +180,11 @@ describe('after a reset', () => {
     for (const path of paths.slice(2)) await writeFile(`${path}.gz`, gzipSync(await readFile(path)));
     for (const path of paths) await rm(path);
     expect(byDay(await reader.summary(query))).toEqual({ ...days, '2026-10-20': undefined });
+  });
+
+  it('files that a shell lists by name are read in the order of their records', async () => {
+    const { paths } = await recordOf(after(), november + 70);
+    expect(await checkUsage(linesOfPaths(paths.toSorted()))).toMatchObject({ broken: null });
   });
 
   it('a forged reset after the newest record moves nothing in a statement', async () => {

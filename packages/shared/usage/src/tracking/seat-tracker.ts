@@ -73,7 +73,7 @@ export class SeatTracker {
     const endMsOf = (record: HeldRecord): number =>
       isOutage && record.kind === 'borrowed' ? Math.min(Math.max(Date.parse(record.until) || 0, fromMs), toMs) : fromMs;
     const recount = (pool: Gauge, atMs: number): void => {
-      for (const gauge of [pool, ...pool.members]) gauge.advanceTo(atMs);
+      pool.advanceTo(atMs);
       pool.level = Math.min(Math.round(pool.heldSeats), levels.get(pool) ?? 0);
     };
     for (const pool of pools) recount(pool, fromMs);

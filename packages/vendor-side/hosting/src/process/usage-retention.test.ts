@@ -41,7 +41,14 @@ async function afterThreeVisits() {
     counts,
     files: () => usageNames(customer.storage.usage),
     retain: (keepDays: number, gaps: readonly TimeGap[] = []) =>
-      new UsageRetention({ runtime, logger: silentLogger, counts, storage: { ...storage, pruneUsage }, keepDays, timeGaps: () => gaps }),
+      new UsageRetention({
+        runtime,
+        logger: silentLogger,
+        counts,
+        storage: { ...storage, pruneUsage },
+        keepDays,
+        timeGaps: () => gaps,
+      }),
   };
 }
 
