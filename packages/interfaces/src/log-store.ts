@@ -138,6 +138,11 @@ export interface LogStore {
    */
   lostFiles?(): Promise<readonly string[]>;
   /**
+   * Writes the lost files again, so that the next {@link LogStore.open} finds everything. If a log is in their place, it
+   * is copied first, and the result says where. A failure (`STORE_FULL`, `STORE_BLOCKED`) does not affect the store.
+   */
+  rewriteFiles?(): Promise<string | undefined>;
+  /**
    * Removes everything. The store is empty and usable then, for example to resync after damage. With `keepsOwner`, the
    * owner's record should stay, also if the wipe is interrupted. A store may ignore that option.
    */

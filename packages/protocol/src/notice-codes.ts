@@ -245,9 +245,9 @@ export const noticeCodes = {
     severity: 'critical',
     isPublic: true,
     meaning:
-      "A running server's log files were removed, moved or replaced. It keeps serving, but may lose its data on restart.",
+      "A running server's log files were removed, moved or replaced, and it can't write them again. It keeps serving, but may lose its data on restart.",
     advice:
-      'Run `lic backup FILE` before stopping any server. If the files were moved, move them back. If the notice persists and two other servers are healthy, restart the affected server without its `log` directory. If the notice persists and fewer than two are healthy, stop all servers and move their `log` directories elsewhere. Then run `lic restore FILE -c CONFIG` on one server, and start all servers.',
+      'Run `lic backup FILE` before stopping any server. If the data directory was moved or unmounted, put it back; if its disk is full, free some space. If the notice persists and two other servers are healthy, restart the affected server without its `log` directory. If the notice persists and fewer than two are healthy, stop all servers and move their `log` directories elsewhere. Then run `lic restore FILE -c CONFIG` on one server, and start all servers.',
   },
   LOG_LINES_DROPPED: {
     severity: 'warning',

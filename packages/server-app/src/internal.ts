@@ -6,6 +6,8 @@ export { isAction } from './admin/audit/actions.ts';
 export { type Restored, restoreDataFolder, restoredLedgerVersion } from './admin/backup/restore-data-directory.ts';
 export { restoreSharedLog } from './admin/backup/restore-shared-log.ts';
 export { PolicyReviewer } from './admin/policy/policy-reviewer.ts';
+export { findLogLoss } from './admin/recovery/log-loss.ts';
+export { lossLines } from './admin/recovery/log-loss-text.ts';
 export {
   acceptClock,
   afterReset,

@@ -38,20 +38,21 @@ beforeEach(async () => {
 afterEach(() => triad[Symbol.asyncDispose]());
 
 it('one server gets its log back, or is resynced', async () => {
-  const log = logOf('primary');
-  await rename(log, `${log}.moved`);
+  const data = triad.dataOf('primary');
+  await rename(data, `${data}.moved`);
+  await cp(`${data}.moved`, data, { recursive: true });
   await triad.until('the triad is degraded', ({ degraded }) => degraded);
   await follow(terminal, 'LOG_FILES_LOST', {
-    'lic backup FILE': { values: values(), after: () => rename(`${log}.moved`, log) },
+    'lic backup FILE': { values: values(), after: () => remove(data).then(() => rename(`${data}.moved`, data)) },
     'lic restore': notChosen,
   });
   expect(triad.logOf('primary').filter((line) => line.includes('LOG_FILES_LOST'))).toHaveLength(1);
   await expectBorrowInSync();
 
-  await replaceByCopy(log);
+  await replaceByCopy(data);
   const restartEmpty = async (): Promise<void> => {
     await triad.stopServer(1);
-    await remove(log);
+    await remove(logOf('primary'));
     triad.startServer(1);
   };
   await follow(terminal, 'LOG_FILES_LOST', {
@@ -70,7 +71,6 @@ async function removeDataDirectory(name: string): Promise<void> {
 }
 
 it.each([
-  ['logs are removed', (name: string) => remove(logOf(name))],
   ['data directories are replaced by copies', (name: string) => replaceByCopy(triad.dataOf(name))],
   ['data directories are removed', removeDataDirectory],
 ])('a borrow survives if all three %s', async (_how, lose) => {
@@ -90,7 +90,7 @@ it.each([
 });
 
 it('servers without their logs outlast their open segments, and still give a backup', async () => {
-  await Promise.all(names.map(logOf).map(remove));
+  for (const name of names) await replaceByCopy(triad.dataOf(name));
   const policy = join(triad.directory, 'policy.yaml');
   // Together, these policies exceed two segments of 16 MiB.
   for (let count = 0; count < 90; count++) {

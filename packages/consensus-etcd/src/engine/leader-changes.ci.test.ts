@@ -1,5 +1,6 @@
+import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
 import { patientTiming } from '../testing/test-context.ts';
@@ -22,6 +23,17 @@ describeEtcd('servers on one etcd cluster', () => {
     await triad.propose('two');
     await triad.agreeOn('two');
     expect(first.events).toEqual([expect.stringMatching(/^gained/), expect.stringMatching(/^lost/)]);
+  });
+
+  it('take a snapshot once a single command is a day old', async () => {
+    await using triad = await servers('daily', { keepEntries: 0 }).start('a');
+    const { machine } = await triad.decided();
+    const taking = vi.spyOn(Object.assign(machine, { timeOf: () => runtime.now() - dayMs }), 'snapshot');
+    await triad.propose('old');
+    await expect.poll(() => taking.mock.calls.length, { timeout: 10_000 }).toBe(1);
+    await triad.propose('new');
+    await triad.propose('newer');
+    expect(taking).toHaveBeenCalledOnce();
   });
 
   it('keep their leader when one link breaks', async () => {

@@ -145,7 +145,8 @@ export class DirectoryCopies {
   }
 }
 
-async function copyBytes(source: OpenFile, target: OpenFile): Promise<void> {
+/** Sectors that can't be read become zeros. */
+export async function copyBytes(source: OpenFile, target: OpenFile): Promise<void> {
   let position = 0;
   for await (const chunk of chunksOf(source)) {
     await writeFully(target, chunk, chunk.byteLength, position);

@@ -1,23 +1,34 @@
-import { join, resolve as resolvePath } from 'node:path';
-import type {
-  FileSystem,
-  LogStore,
-  LogWrite,
-  LostEntries,
-  OpenFile,
-  Runtime,
-  SnapshotMeta,
-  StoreContents,
-  StoreDamage,
-  Timer,
+import { resolve as resolvePath } from 'node:path';
+import {
+  errorMessage,
+  type FileSystem,
+  isLicError,
+  type LogStore,
+  type LogWrite,
+  type LostEntries,
+  type OpenFile,
+  type Runtime,
+  type SnapshotMeta,
+  type StoreContents,
+  type StoreDamage,
+  type Timer,
 } from '@lic/interfaces';
 import { isOutOfReach, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
 import { runtime as realRuntime } from '@lic/runtime';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
+import { LostFiles, type WritableStore } from './lost-files.ts';
 import { recordFileBytesMax } from './record-file.ts';
 import { readParts } from './snapshot-files.ts';
 import { StoreDirectory } from './store-directory.ts';
-import { FinalFailure, storeClosed, storeDamaged, storeDetached, storeError, storeMisuse } from './store-errors.ts';
+import {
+  FinalFailure,
+  notRewritable,
+  storeClosed,
+  storeDamaged,
+  storeDetached,
+  storeError,
+  storeMisuse,
+} from './store-errors.ts';
 import { checkStoreOptions } from './store-options.ts';
 
 /** Options of {@link fileLogStore}. */
@@ -89,6 +100,7 @@ class FileLogStore implements LogStore {
   /** Settles when all snapshots called so far are saved or refused. Never rejects. */
   #snapshots: Promise<unknown> | undefined;
   #sealTimer: Timer | undefined;
+  readonly #lostFiles: LostFiles;
   readonly #reading = new Set<OpenFile>();
 
   constructor(options: FileLogStoreOptions) {
@@ -98,6 +110,7 @@ class FileLogStore implements LogStore {
     this.#runtime = runtime;
     this.#segmentBytes = Math.max(segmentBytesMin, segmentBytes);
     this.#fileSystem = fileSystem;
+    this.#lostFiles = new LostFiles(fileSystem, this.#directory);
     this.#process = process;
   }
 
@@ -113,7 +126,7 @@ class FileLogStore implements LogStore {
     const directory = this.#directory;
     try {
       await this.#fileSystem.makeFolder(directory);
-      this.#unlock = await lockDirectory(this.#fileSystem, directory, this.#process);
+      await this.#lock();
       const { storeDirectory, writer, contents } = await StoreDirectory.open({
         fileSystem: this.#fileSystem,
         directory,
@@ -124,6 +137,7 @@ class FileLogStore implements LogStore {
       this.#writer = writer;
       this.#damage = contents.damage;
       this.#failure = undefined;
+      await this.#holdFiles();
       this.#state = 'open';
       return contents;
     } catch (error) {
@@ -132,6 +146,13 @@ class FileLogStore implements LogStore {
       this.#state = 'closed';
       throw storeError(directory, error);
     }
+  }
+
+  /** Takes the lock, or takes it again if its file may be gone. */
+  async #lock(): Promise<void> {
+    await this.#unlock?.().catch(() => {});
+    this.#unlock = undefined;
+    this.#unlock = await lockDirectory(this.#fileSystem, this.#directory, this.#process);
   }
 
   write(write: LogWrite): Promise<void> {
@@ -162,7 +183,11 @@ class FileLogStore implements LogStore {
     const turn = this.#enqueue({ after: undefined, run: () => Promise.resolve() });
     const saved = Promise.all([turn, this.#snapshots]).then(() =>
       this.#attempt(
-        () => checkAttached().then(() => this.#openDirectory.saveSnapshot(meta, guarded(), history)),
+        async () => {
+          await checkAttached();
+          await this.#openDirectory.saveSnapshot(meta, guarded(), history);
+          await this.#holdFiles();
+        },
         () => isOfCaller,
       ),
     );
@@ -273,19 +298,25 @@ class FileLogStore implements LogStore {
   }
 
   async lostFiles(): Promise<readonly string[]> {
-    const writer = this.#writer;
-    if (writer === undefined) return [];
-    const needed = (): readonly string[] => [...writer.segmentNames, ...this.#openDirectory.fileNames];
-    const neededBefore = needed();
-    const detached = await writer.detachedNames();
-    const present = await this.#fileSystem.list(this.#directory).catch((error: unknown): string[] => {
-      if (isOutOfReach(error)) return [];
-      throw error;
+    const store = this.#writable;
+    if (store === undefined) return [];
+    const lost = await this.#lostFiles.find(store);
+    return this.#writer === store.writer ? lost : [];
+  }
+
+  async rewriteFiles(): Promise<string | undefined> {
+    let copy: string | undefined;
+    await this.#enqueue({
+      run: async () => {
+        const store = { writer: this.#openWriter, storeDirectory: this.#openDirectory };
+        copy = await this.#lostFiles
+          .rewrite(store, () => this.#lock())
+          .catch((error: unknown) => {
+            throw isLicError(error) && error.retryable ? error : notRewritable(this.#directory, errorMessage(error));
+          });
+      },
     });
-    if (this.#writer !== writer) return [];
-    // Other calls run meanwhile. They create a file before it is needed, and remove it after it is not.
-    const missing = needed().filter((name) => neededBefore.includes(name) && !present.includes(name));
-    return [...new Set([...detached, ...missing])].sort().map((name) => join(this.#directory, name));
+    return copy;
   }
 
   wipe(options: { readonly keepsOwner?: boolean } = {}): Promise<void> {
@@ -298,6 +329,7 @@ class FileLogStore implements LogStore {
         try {
           await this.#writer?.close();
           this.#writer = undefined;
+          await this.#lostFiles.release();
           const { storeDirectory, writer } = await this.#openDirectory.wipe(scope);
           this.#storeDirectory = storeDirectory;
           this.#writer = writer;
@@ -332,6 +364,7 @@ class FileLogStore implements LogStore {
       // The seal only helps to tell damage from a torn tail.
     }
     await this.#writer?.close().catch(() => {});
+    await this.#lostFiles.release();
     await this.#unlock?.().catch(() => {});
     this.#writer = undefined;
     this.#storeDirectory = undefined;
@@ -346,6 +379,15 @@ class FileLogStore implements LogStore {
   get #openWriter(): LogWriter {
     if (this.#writer === undefined) throw storeClosed(this.#directory);
     return this.#writer;
+  }
+
+  get #writable(): WritableStore | undefined {
+    return this.#writer && { writer: this.#writer, storeDirectory: this.#openDirectory };
+  }
+
+  async #holdFiles(): Promise<void> {
+    const store = this.#writable;
+    if (store !== undefined) await this.#lostFiles.hold(store);
   }
 
   async #checkAttached(): Promise<void> {
@@ -386,6 +428,7 @@ class FileLogStore implements LogStore {
       const refusal = this.#refusal(operation.despiteDamage);
       if (refusal !== undefined) throw refusal;
       await this.#attempt(() => operation.run());
+      await this.#holdFiles();
       operation.resolve();
     } catch (error) {
       operation.reject(error as Error);
@@ -418,8 +461,10 @@ class FileLogStore implements LogStore {
     if (begun.length === 0 || after === undefined) return;
     const then = after;
     try {
+      const { segment } = this.#openWriter;
       await this.#attempt(() => this.#openWriter.append(writes, then));
       for (const operation of begun) operation.resolve();
+      if (this.#openWriter.segment !== segment) await this.#holdFiles();
     } catch (error) {
       // Queued writes fail too, because their callers did not know of the failure.
       const waiting = this.#queue.filter(({ write }) => write !== undefined);

@@ -13,7 +13,7 @@ import {
   writeFully,
 } from '@lic/replication/internal';
 import type { LogTail, UsedSegment } from './log-recovery.ts';
-import { SegmentFiles, segmentName } from './segment-files.ts';
+import { discardingFile, SegmentFiles, segmentName } from './segment-files.ts';
 import { encodeSegmentHeader, segmentHeaderBytes, votedForCharactersMax } from './segment-header.ts';
 import { storeDetached, storeGap, storeMisuse } from './store-errors.ts';
 import { rewriteTail } from './tail-rewrite.ts';
@@ -60,6 +60,8 @@ const movingName = 'log-moved.tmp';
  * `STORE_GAP`.
  */
 export class LogWriter {
+  /** Takes over the file of a segment that is no longer written. */
+  retire: (name: string, file: OpenFile) => Promise<void> = (_name, file) => closeQuietly(file);
   #state: LogState;
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
@@ -116,6 +118,26 @@ export class LogWriter {
   /** The names of the segments that the log needs. */
   get segmentNames(): readonly string[] {
     return this.#segments.map(({ number }) => segmentName(number));
+  }
+
+  /** The number of the segment that is being written, or 0. */
+  get segment(): number {
+    return this.#current?.number ?? 0;
+  }
+
+  /** The file of that segment. Undefined if there is none, or if it may lack acknowledged writes. */
+  get file(): OpenFile | undefined {
+    const current = this.#current;
+    return current === undefined || current.isInDoubt || current.file === discardingFile ? undefined : current.file;
+  }
+
+  /** Continues in the file that has the current segment's name now, and the same bytes. */
+  async reattach(): Promise<void> {
+    const current = this.#current as CurrentSegment;
+    const before = current.file;
+    current.file = await this.#fileSystem.open(join(this.#directory, segmentName(current.number)), 'update');
+    await closeQuietly(before);
+    await this.#files.prepareAgain();
   }
 
   /** The names of the open segments whose paths no longer lead to them. It may overlap with other calls. */
@@ -265,7 +287,7 @@ export class LogWriter {
     }
     if (current !== undefined && !mustBeFresh && current.offset + neededBytes <= current.sizeBytes) return;
     const ready = await this.#files.take(segmentHeaderBytes + neededBytes);
-    if (current !== undefined) await closeQuietly(current.file);
+    if (current !== undefined) await this.retire(segmentName(current.number), current.file);
     this.#current = {
       ...ready,
       offset: segmentHeaderBytes,

@@ -127,6 +127,40 @@ describe.skipIf(process.platform === 'win32')('where open files can be moved, wh
     expect(contents.entries.at(-1)?.index).toBe(lastIndex);
   });
 
+  it.each([
+    ['removed', () => rm(directory, { recursive: true }), false],
+    ['replaced by a copy', replaceByCopy, true],
+    ['left without its first segment', () => rm(join(directory, 'log-0000000001.seg')), true],
+    ['left without its next segment', () => rm(join(directory, 'log-0000000003.seg')), true],
+  ])('writes a directory again that is %s, with all that it has acknowledged', async (_how, lose, isCopied) => {
+    await lose();
+    await store.write({ vote: { term: 2, votedFor: 'b' } });
+    const copy = await store.rewriteFiles?.();
+    expect((await readdir(parent)).filter((name) => name.includes('aside'))).toEqual(
+      isCopied ? [basename(`${copy}`)] : [],
+    );
+    expect(await lost()).toEqual([]);
+    await expect(fileLogStore({ directory }).open()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
+    await append(3);
+    await snapshot();
+    await rm(directory, { recursive: true });
+    await store.rewriteFiles?.();
+    await store.close();
+    const contents = await store.open();
+    expect(contents).toMatchObject({ vote, damage: undefined, snapshot: { index: 5 }, entries: { length: 5 } });
+    expect([await store.readOwner(), contents.history]).toEqual([record, Uint8Array.of(5)]);
+  });
+
+  it('writes nothing in the place of a parent directory that is gone, as that of an unmounted disk', async () => {
+    await rename(parent, `${parent}-away`);
+    await mkdir(parent);
+    await expect(store.rewriteFiles?.()).rejects.toMatchObject({ code: 'STORE_BLOCKED', retryable: true });
+    expect(await readdir(parent)).toEqual([]);
+    await rename(`${parent}-away`, parent);
+    await append(1);
+    expect(await lost()).toEqual([]);
+  });
+
   it('keeps reporting a directory that is moved back after the open segments were full', async () => {
     await rename(directory, moved);
     await append(2);

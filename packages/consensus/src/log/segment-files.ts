@@ -42,7 +42,7 @@ export async function writeZeros(file: OpenFile, from: number, to: number): Prom
 }
 
 /** Takes the place of a segment that a detached log can't create. Like a removed file, it keeps nothing for a restart. */
-const discardingFile: OpenFile = {
+export const discardingFile: OpenFile = {
   read: () => Promise.resolve(0),
   write: (_buffer, _from, length) => Promise.resolve(length),
   sync: () => Promise.resolve(),
@@ -131,6 +131,13 @@ export class SegmentFiles {
       this.#obsolete.delete(number);
     }
     await this.#fileSystem.syncFolder(this.#directory);
+  }
+
+  /** Prepares the next segment again, because its file may be gone. */
+  async prepareAgain(): Promise<void> {
+    const ready = await this.#preparing;
+    if (ready !== undefined && 'file' in ready) await closeQuietly(ready.file);
+    this.prepare(this.#number);
   }
 
   /** Ends the preparation. A segment that is ready is kept for the next start. */

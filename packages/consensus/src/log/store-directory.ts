@@ -166,6 +166,17 @@ export class StoreDirectory {
     }
   }
 
+  keepAutomaticCopy(): Promise<string> {
+    return this.keepCopy(asideName(this.#place.now()), 'auto');
+  }
+
+  /** Writes the history and the owner's record again, after their files were lost. */
+  async rewriteRecords(): Promise<void> {
+    if (this.#history !== undefined)
+      await writeRecordFile(this.#fileSystem, this.#directory, { kind: 'history', record: this.#history });
+    if (this.#owner !== undefined) await this.saveOwner(this.#owner);
+  }
+
   /** Throws `STORE_FULL` if the disk is known to be too full. */
   async checkRoom(purpose: 'copy' | 'recovery'): Promise<void> {
     const isCopy = purpose === 'copy';
@@ -364,7 +375,7 @@ export class StoreDirectory {
 }
 
 /** Whether a file has entries or a snapshot. */
-function isOfLog(name: string): boolean {
+export function isOfLog(name: string): boolean {
   return segmentNumber(name) !== undefined || /^snapshot-.*\.snap$/.test(name);
 }
 

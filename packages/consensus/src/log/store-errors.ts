@@ -68,6 +68,14 @@ export function storeDetached(directory: string): LicError {
   );
 }
 
+/** The failure to write lost files again. It is never final, since the open files are unharmed. */
+export function notRewritable(directory: string, why: string): LicError {
+  return new LicError('STORE_BLOCKED', `The log in ${directory} can't be written again: ${why}.`, {
+    retryable: true,
+    details: { directory },
+  });
+}
+
 /** The error for a failed sync with a temporary cause. It is unknown whether the write is on disk. */
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(

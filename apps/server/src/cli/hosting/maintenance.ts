@@ -30,7 +30,7 @@ const timeVerbs = { show: 'time', accept: 'timeAccept', reset: 'timeReset' } as 
 
 const recoveryConsequences = [
   "The customer's connections will be closed, and the customer's log will be truncated where the damage begins.",
-  'Everything recorded after the damaged part of the log will be lost: checkouts, borrowed seats, consumed units, and changes to the policy or administrators.',
+  'Everything recorded after the damaged part of the log will be lost: checkouts, borrowed seats, consumed units, and new personal keys. Changes to the policy and to administrators, and removals of personal keys, will be repeated. A copy of the damaged log is kept.',
   "New checkouts of each feature will wait until the feature's longest reclaim timeout has passed, because clients may still be using seats that are missing from the log.",
 ];
 const erasureConsequences = [
@@ -60,13 +60,14 @@ export async function recover(label: string, options: ConfirmedOptions): Promise
     print(JSON.stringify({ ok: true, label, ...salvage }));
     return 0;
   }
-  const { damage, lastIndex, keptAt } = salvage;
+  const { damage, lastIndex, keptAt, lines = [] } = salvage;
   print(plain(damage ?? 'The log is not damaged.'));
   print(
     lastIndex === 0
       ? "The customer's server will start with an empty log."
       : `Log entries up to and including ${lastIndex} were preserved.`,
   );
+  for (const line of lines) print(plain(line));
   if (keptAt !== null) print(`The damaged log was saved as ${plain(keptAt)}.`);
   print(`${label} is being served again. New checkouts resume after the longest reclaim timeout.`);
   return 0;

@@ -49,6 +49,11 @@ export class LogDisk extends SimulatedDisk {
     return this.#provenRanges().length > 0;
   }
 
+  /** The number of durable copies of the log, except those that were made for a torn tail. */
+  get copies(): number {
+    return [...this.platter.keys()].filter((path) => /-aside-(?!.*-torn\d).*owner\.rec$/.test(path)).length;
+  }
+
   /** Corrupts the newest snapshot. Returns whether there is one. */
   damageSnapshot(): boolean {
     const name = this.names().findLast((each) => each.startsWith('snapshot-'));

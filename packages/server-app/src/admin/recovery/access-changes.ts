@@ -1,17 +1,22 @@
-// The changes of administrators and of the policy in the lost part of a log. A recovery repeats them, so that nobody
-// regains access (guarantee M5 Recovery).
+// The changes of administrators and of the policy, and the ends of personal keys, in the lost part of a log. A recovery
+// repeats them, so that nobody regains access (guarantee M5 Recovery).
 import type { Ledger, LedgerCommand, UsageLine } from '@lic/core';
-import { adminKeyOf, decodeCommand, encodeCommand } from '@lic/core/internal';
+import { adminKeyOf, decodeCommand, encodeCommand, parseActionFields } from '@lic/core/internal';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import type { LogEntry, Runtime } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 
-export type AccessChange = Extract<LedgerCommand, { kind: 'admin' | 'policy' }>;
+export type AccessChange = Extract<LedgerCommand, { kind: 'admin' | 'policy' | 'userRemove' | 'userRequire' }>;
 
 /** The command that has led to a record, if it changes access. */
 export function accessChangeOf(record: UsageLine): AccessChange | undefined {
   const at = Date.parse(record.at);
   if (record.kind === 'policy') return policyChange(at, record.text);
+  // The record lacks the key that has replaced another.
+  if (record.kind === 'personalKey' && record.change !== 'added')
+    return { kind: 'userRemove', at, names: [record.user] };
+  if (record.kind === 'act' && record.verb === 'userRequire')
+    return { kind: 'userRequire', at, on: parseActionFields(record.text)?.['isRequired'] !== false };
   if (record.kind !== 'administrator') return undefined;
   const { name, role, key, until } = record;
   if (role === undefined || key === undefined) return { kind: 'admin', at, name };
@@ -32,12 +37,28 @@ export function accessChangesIn(entries: readonly LogEntry[], fromMs: number): r
   return entries.flatMap(({ kind, data }) => {
     try {
       const command = kind === 'command' ? decodeCommand(data) : undefined;
-      return (command?.kind === 'admin' || command?.kind === 'policy') && command.at >= fromMs ? [command] : [];
+      return command === undefined || command.at < fromMs ? [] : changesBy(command);
     } catch {
       // A later version has written this command.
       return [];
     }
   });
+}
+
+function changesBy(command: LedgerCommand): readonly AccessChange[] {
+  switch (command.kind) {
+    case 'admin':
+    case 'policy':
+    case 'userRemove':
+    case 'userRequire':
+      return [command];
+    case 'userAdd':
+      return command.replace === true
+        ? [{ kind: 'userRemove', at: command.at, names: command.users.map(({ name }) => name) }]
+        : [];
+    default:
+      return [];
+  }
 }
 
 /**

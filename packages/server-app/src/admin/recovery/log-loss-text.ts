@@ -33,7 +33,11 @@ export function lossLines(loss: LogLoss): readonly string[] {
     ...section('Lost returns of borrows', lists.returned, 'Run these commands after the recovery.'),
     ...section('Lost consumption', lists.consumed, 'Record these units again with `lic consume`.'),
     ...section('Lost changes to licenses', lists.licenses, 'Reapply them with `lic license add` or `lic reload`.'),
-    ...section('Lost changes to named users', lists.users, 'Reapply them with `lic name`.'),
+    ...section(
+      'Lost changes to named users and personal keys',
+      lists.users,
+      'Reapply them with `lic name` and `lic user`.',
+    ),
     ...(isPolicyRepeated ? [] : section('Lost changes to the policy', lists.policy, 'Rerun `lic policy apply`.')),
     ...section('Changes of access that the recovery repeats', {
       count: repeated.length,
@@ -54,6 +58,8 @@ function sourceSentence({ recordedUntilMs, failure }: LogLoss): string {
 
 function changeText(change: AccessChange): string {
   if (change.kind === 'policy') return 'a policy was applied';
+  if (change.kind === 'userRemove') return `the personal key of ${change.names.join(', ')} has ended`;
+  if (change.kind === 'userRequire') return `personal keys became ${change.on ? 'required' : 'optional'}`;
   const { name, right } = change;
   return right === undefined ? `${name} was removed` : `${name} was given the role ${right.role}`;
 }

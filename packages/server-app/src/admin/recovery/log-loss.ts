@@ -10,9 +10,11 @@ import { UnsharedRecords } from './unshared-records.ts';
 export interface LogLossParts {
   readonly runtime: Runtime;
   /** Open, and damaged. */
-  readonly store: LogStore;
+  readonly store: Pick<LogStore, 'readSnapshot' | 'lostEntries'>;
   readonly usage?: Pick<UsageOptions, 'fileSystem' | 'folder'> | undefined;
 }
+
+type KeptLog = Pick<StoreContents, 'entries' | 'snapshot'>;
 
 /** What the recovery of a damaged log loses. */
 export interface LogLoss {
@@ -39,7 +41,7 @@ export interface LogLoss {
  * of the damaged entry. The readable entries follow, since a power cut may have taken the newest usage records. Changes
  * nothing, and throws only transient errors.
  */
-export async function findLogLoss({ runtime, store, usage }: LogLossParts, contents: StoreContents): Promise<LogLoss> {
+export async function findLogLoss({ runtime, store, usage }: LogLossParts, contents: KeptLog): Promise<LogLoss> {
   const keptIndex = contents.entries.at(-1)?.index ?? contents.snapshot?.index ?? 0;
   const { lastIndex = keptIndex, readable = [] } = store.lostEntries?.() ?? {};
   // The server verifies the licenses when it applies the log.
@@ -69,7 +71,7 @@ export async function findLogLoss({ runtime, store, usage }: LogLossParts, conte
   return { keptIndex, lastIndex, keptAtMs, records, recordedUntilMs, repeated, administrators, failure };
 }
 
-async function replay(ledger: Ledger, store: LogStore, { entries }: StoreContents): Promise<void> {
+async function replay(ledger: Ledger, store: LogLossParts['store'], { entries }: KeptLog): Promise<void> {
   const snapshot = await store.readSnapshot();
   if (snapshot !== undefined) await ledger.restore(snapshot.chunks);
   for (const { index, kind, data } of entries) {

@@ -1,5 +1,5 @@
 import { encodeCommand } from '@lic/core/internal';
-import { errorMessage, type Logger, type StoreContents } from '@lic/interfaces';
+import { errorMessage, type Logger, type LogStore, type StoreContents } from '@lic/interfaces';
 import { asideName } from '@lic/runtime/internal/files';
 import { findLogLoss, type LogLoss, type LogLossParts } from '../../admin/recovery/log-loss.ts';
 import { lossSentence } from '../../admin/recovery/log-loss-text.ts';
@@ -10,6 +10,7 @@ import { isBlank } from './directory-restarts.ts';
 import type { Rejoin } from './log-backend.ts';
 
 interface DataDirectoryParts extends LogLossParts {
+  readonly store: LogStore;
   readonly logger: Logger;
 }
 

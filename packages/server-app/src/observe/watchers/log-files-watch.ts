@@ -1,4 +1,4 @@
-import type { LogStore } from '@lic/interfaces';
+import { errorMessage, type LogStore } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -7,12 +7,13 @@ const pollMs = 2_000;
 
 interface LogFilesWatchParts extends Pick<ServerContext, 'runtime' | 'logger'> {
   /** Undefined with a shared log. */
-  readonly store: Pick<LogStore, 'lostFiles'> | undefined;
+  readonly store: Pick<LogStore, 'lostFiles' | 'rewriteFiles'> | undefined;
 }
 
 /**
  * Finds out whether a restart would still find the log. Writes can't show that, because they succeed on an open file
- * that has been removed. The server keeps serving, since its memory may have the last copy of the data.
+ * that has been removed. The store then writes its files again. If it can't, the server keeps serving, since its memory
+ * may have the last copy of the data.
  */
 export class LogFilesWatch extends PeriodicTask {
   readonly #parts: LogFilesWatchParts;
@@ -47,12 +48,26 @@ export class LogFilesWatch extends PeriodicTask {
     const before = this.#lost;
     this.#isChecking = true;
     const lost = await store?.lostFiles?.().catch(() => undefined);
+    const why = lost === undefined || lost.length === 0 || this.isStopped ? undefined : await this.#rewrite(lost);
     this.#isChecking = false;
     if (lost === undefined || this.isStopped) return;
-    this.#lost = lost;
+    this.#lost = why === undefined ? [] : lost;
     if (before.length === 0)
       for (const { code, advice } of this.notices())
-        logger.error('log files were removed or replaced', { code, files: lost, advice });
-    else if (lost.length === 0) logger.info('all log files are present again');
+        logger.error('log files were removed or replaced', { code, files: lost, why, advice });
+    else if (this.#lost.length === 0) logger.info('all log files are present again');
+  }
+
+  /** Returns why the files are still lost, if they are. */
+  async #rewrite(files: readonly string[]): Promise<string | undefined> {
+    const { store, logger } = this.#parts;
+    if (store?.rewriteFiles === undefined) return "This store can't write its files again.";
+    try {
+      const copy = await store.rewriteFiles();
+      logger.warn('log files were removed or replaced, and have been written again', { files, copy });
+      return undefined;
+    } catch (error) {
+      return errorMessage(error);
+    }
   }
 }

@@ -148,7 +148,7 @@ export class TwoRollbacks {
 
   /** Whether the server's disk has a second store. */
   hasCopy({ disk }: ClusterServer): boolean {
-    return disk.names().filter((name) => name === 'owner.rec').length === 2;
+    return disk.copies === 1;
   }
 }
 

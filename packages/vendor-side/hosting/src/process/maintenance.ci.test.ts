@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ed25519Scheme, signLicense } from '@lic/core';
-import { hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf, hostedIdentityOf } from '@lic/core/internal';
 import { silentLogger as logger } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
 import { runtime as real } from '@lic/runtime';
@@ -158,6 +158,26 @@ describe("the vendor's requests", () => {
     expect(await checkout(first, 'dee')).toMatchObject({ t: 'granted' });
     const { customerTime } = await requestTime(mailboxes, { verb: 'time', label: first }, real);
     expect(Date.parse(`${customerTime}`)).toBeLessThan(real.now() + dayMs);
+  });
+
+  it('recover a customer without bringing back a removed administrator or personal key', async () => {
+    const { path, mailboxes, office, hosting, checkout } = await runningProcess();
+    const { publicKey: key } = await adminKeyOf('secret');
+    await hosting.administer(first, { verb: 'adminAdd', name: 'ann', role: 'viewer', key });
+    await hosting.administer(first, { verb: 'userAdd', users: [{ name: 'bob', key }] });
+    await checkout(first, 'damaged');
+    await hosting.administer(first, { verb: 'adminRemove', name: 'ann' });
+    await hosting.administer(first, { verb: 'userRemove', names: ['bob'] });
+    const { log } = customerLayoutOf(path, first);
+    const bytes = await readFile(log);
+    bytes.write('?', bytes.indexOf('damaged'));
+    await writeFile(log, bytes);
+
+    const { lines } = await requestRecovery(mailboxes, first, real);
+    expect(lines).toEqual(expect.arrayContaining(['  - ann was removed', '  - the personal key of bob has ended']));
+    office.isUp = true;
+    expect(await hosting.administer(first, { verb: 'admins' })).toMatchObject({ result: { administrators: [] } });
+    expect(await hosting.administer(first, { verb: 'userKeys' })).toMatchObject({ result: { users: [] } });
   });
 
   it('erase a customer only if the office says now that its sale has ended', async () => {

@@ -4,7 +4,8 @@ import { clockRules } from '@lic/server-app/internal';
 import * as z from 'zod';
 import { requireRecovery } from '../customer/opening.ts';
 import type { ProcessClock } from '../customer/process-clock.ts';
-import type { CustomerLog, Salvage } from '../storage/customer-log.ts';
+import { type DescribedSalvage, salvageCustomer } from '../customer/salvage.ts';
+import type { CustomerLog } from '../storage/customer-log.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { replayLog } from '../storage/replay-log.ts';
 import { recordName } from './customer-pulls.ts';
@@ -31,6 +32,7 @@ export const salvageSchema = z.object({
   damage: z.string().nullable(),
   lastIndex: z.int(),
   keptAt: z.string().nullable(),
+  lines: z.array(z.string()).optional(),
 });
 export const timeSchema = z.object({
   /** The machine's clock. */
@@ -60,7 +62,7 @@ interface MaintenanceParts extends PoolParts {
 export async function maintain(
   parts: MaintenanceParts,
   input: unknown,
-): Promise<Salvage | ProcessTime | PoolPage | null> {
+): Promise<DescribedSalvage | ProcessTime | PoolPage | null> {
   const request = requestSchema.safeParse(input).data;
   if (request === undefined)
     throw new LicError(
@@ -135,14 +137,15 @@ async function assertErasable(parts: MaintenanceParts, label: string): Promise<v
     );
 }
 
-async function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {
+async function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<DescribedSalvage> {
   // The customer's files may have been put back from before a move.
   await customerOf(label).distrustRecord();
   return customerOf(label).whileStopped(async (storage) => {
     // This comes first, so that no crash leaves a shortened log that grants at once.
     await requireRecovery(storage, clock.runtime.now());
-    const salvage = await storage.salvageLog();
-    logger.warn('the vendor recovered a customer', { customer: label, ...salvage });
+    const salvage = await salvageCustomer(storage, clock.runtime);
+    const { damage, lastIndex, keptAt } = salvage;
+    logger.warn('the vendor recovered a customer', { customer: label, damage, lastIndex, keptAt });
     return salvage;
   });
 }

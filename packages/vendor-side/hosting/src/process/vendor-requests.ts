@@ -1,5 +1,5 @@
 import { LicError, type Runtime } from '@lic/interfaces';
-import type { Salvage } from '../storage/customer-log.ts';
+import type { DescribedSalvage } from '../customer/salvage.ts';
 import { type Mailbox, type Mailboxes, sendRequest } from '../storage/requests.ts';
 import { type ProcessTime, salvageSchema, timeSchema, type VendorRequest } from './maintenance.ts';
 import { type PoolPage, poolPageSchema } from './unknown-pools.ts';
@@ -19,7 +19,11 @@ export interface HostingTime extends ProcessTime {
 }
 
 /** Asks a running process to recover one customer. */
-export async function requestRecovery(mailboxes: Mailboxes, label: string, runtime: Runtime): Promise<Salvage> {
+export async function requestRecovery(
+  mailboxes: Mailboxes,
+  label: string,
+  runtime: Runtime,
+): Promise<DescribedSalvage> {
   return salvageSchema.parse(await askOne(mailboxes, { verb: 'recover', label }, runtime));
 }
 

@@ -1,4 +1,4 @@
-import { LicError, type LogEntry } from '@lic/interfaces';
+import { LicError, type LogEntry, type LostEntries } from '@lic/interfaces';
 
 /** The log of one customer's server. A storage implements it, and `singleServerConsensus` runs on it. */
 export interface CustomerLog {
@@ -42,6 +42,16 @@ export interface LogWriter {
   compact(contents: LogContents): Promise<void>;
   /** Never rejects. */
   close(): Promise<void>;
+}
+
+/** Chooses the commands that a salvage appends to the `kept` part of a log, in place of the `lost` one. */
+export type LogAmendment = (kept: LogContents, lost: LostEntries) => Promise<readonly Uint8Array[]>;
+
+/** The entries with which a salvage continues the `kept` part of a log. */
+export async function amendmentOf(kept: LogContents, lost: LostEntries, amend?: LogAmendment): Promise<LogEntry[]> {
+  const { index, term } = endOf(kept);
+  const commands = (await amend?.(kept, lost)) ?? [];
+  return commands.map((data, at) => ({ index: index + 1 + at, term, kind: 'command', data }));
 }
 
 /** What was left of a log. */

@@ -100,7 +100,7 @@ class DirectoryStorage implements ExclusiveStorage {
       hasLog: async () => (await unlessMissing(stat(layout.log))) !== undefined,
       log,
       consensus: () => singleServerConsensus(log),
-      salvageLog: () => log.salvage(`${Math.floor(runtime.now())}`),
+      salvageLog: (amend) => log.salvage(`${Math.floor(runtime.now())}`, amend),
       erase: async () => {
         if (this.#logsInUse.has(label)) throw logInUse(label);
         await rm(layout.home, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 import type { FileSystem, SharedConsensus } from '@lic/interfaces';
-import type { CustomerLog, Salvage } from './customer-log.ts';
+import type { CustomerLog, LogAmendment, Salvage } from './customer-log.ts';
 
 /** Where a hosting process keeps its customers. It holds no memory, timer or file descriptor for one that sleeps. */
 export interface HostingStorage {
@@ -64,7 +64,7 @@ export interface CustomerStorage extends StoredCustomer {
   /** The same log, for work on it while the server is stopped. */
   readonly log: CustomerLog;
   /** Cuts a damaged log back to its readable part. Throws `STORE_IN_USE` while the customer's server runs. */
-  salvageLog(): Promise<Salvage>;
+  salvageLog(amend?: LogAmendment): Promise<Salvage>;
   /** Removes the log, the documents and the usage record. Throws `STORE_IN_USE` while the customer's server runs. */
   erase(): Promise<void>;
   /** Where the customer's usage record is. With `isOnDisk`, other processes of this machine can open that path. */

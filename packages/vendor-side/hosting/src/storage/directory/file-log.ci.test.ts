@@ -69,6 +69,18 @@ describe('the log in a file', () => {
     expect(reported).toBeGreaterThan(50);
   });
 
+  it('keeps a copy before it drops a last batch that has no seal', async () => {
+    const fileSystem = memoryFileSystem();
+    const engine = await runOn(fileSystem);
+    await engine.commit(['first', 'second']);
+    await engine.consensus.stop();
+    const bytes = Buffer.from((await readFile(fileSystem, path)) ?? []).subarray(0, 4_096);
+    bytes.write('?', bytes.indexOf('second'));
+    await replaceFile(fileSystem, path, bytes);
+    expect((await runOn(fileSystem)).machine.list).toEqual(['first']);
+    expect(await readFile(fileSystem, `${path}.torn-2`)).toEqual(new Uint8Array(bytes));
+  });
+
   it('syncs once for commands that arrive together, and not at all for waking', async () => {
     const disk = new SimulatedDisk();
     const first = await runDelayed(disk);

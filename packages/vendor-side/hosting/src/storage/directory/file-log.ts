@@ -4,8 +4,10 @@ import { systemErrorKind } from '@lic/interfaces/internal';
 import { closeQuietly, readAroundErrors, sealOffset, writeFully } from '@lic/replication/internal';
 import { replaceAtomically } from '@lic/runtime/internal/files';
 import {
+  amendmentOf,
   type CustomerLog,
   endOf,
+  type LogAmendment,
   type LogContents,
   type LogWriter,
   logInUse,
@@ -13,7 +15,7 @@ import {
   type Salvage,
 } from '../customer-log.ts';
 import { replaceFile, unlessMissing } from './files.ts';
-import { decodeLog, encodeBatch, encodeLog, encodeSeal, type LogEnd, type LogFile } from './log-format.ts';
+import { commandsIn, decodeLog, encodeBatch, encodeLog, encodeSeal, type LogEnd, type LogFile } from './log-format.ts';
 
 /** Where a customer's log is. */
 export interface LogPlace {
@@ -67,7 +69,7 @@ export class FileLog implements CustomerLog {
   }
 
   /** Keeps everything before the damage, and a copy of the damaged file under a name with `suffix`. */
-  salvage(suffix: string): Promise<Salvage> {
+  salvage(suffix: string, amend?: LogAmendment): Promise<Salvage> {
     const { fileSystem, path } = this.#place;
     return this.#exclusively(async () => {
       const log = await readLog(this.#place);
@@ -81,10 +83,16 @@ export class FileLog implements CustomerLog {
         await fileSystem.syncFolder(dirname(path));
         return { damage, lastIndex: 0, keptAt };
       }
-      await copyLog(this.#place, keptAt).catch((error: unknown) => {
+      const bytes = await copyLog(this.#place, keptAt).catch((error: unknown) => {
         throw asRefusal(error, path);
       });
-      await writeLog(this.#place, log.record, log.contents);
+      const readable = commandsIn(bytes).filter(({ index }) => index > lastIndex);
+      const added = await amendmentOf(
+        log.contents,
+        { lastIndex: readable.at(-1)?.index ?? lastIndex, readable },
+        amend,
+      );
+      await writeLog(this.#place, log.record, { ...log.contents, entries: [...log.contents.entries, ...added] });
       return { damage, lastIndex, keptAt };
     });
   }
@@ -172,13 +180,14 @@ export async function readLog({ fileSystem, path }: Omit<LogPlace, 'label'>): Pr
   }
 }
 
-/** Copies a log file durably. Sectors that can't be read become zeros. */
-async function copyLog({ fileSystem, path }: LogPlace, to: string): Promise<void> {
+/** Copies a log file durably, and returns its bytes. Sectors that can't be read become zeros. */
+async function copyLog({ fileSystem, path }: LogPlace, to: string): Promise<Uint8Array> {
   const file = await fileSystem.open(path, 'read');
   try {
     const bytes = new Uint8Array(await file.sizeBytes());
     await readAroundErrors(file, bytes, 0);
     await replaceFile(fileSystem, to, bytes);
+    return bytes;
   } finally {
     await closeQuietly(file);
   }

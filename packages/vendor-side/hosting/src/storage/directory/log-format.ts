@@ -1,5 +1,6 @@
 import { LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
 import {
+  findRecords,
   isUnreadable,
   RecordEncoder,
   readFully,
@@ -97,6 +98,13 @@ export async function decodeLog(file: OpenFile, path: string): Promise<LogFile> 
     if (isUnreadable(error)) return damagedAt(error.offset);
     throw error;
   }
+}
+
+/** The commands that can be read anywhere in a damaged log file. Changes `bytes`. */
+export function commandsIn(bytes: Uint8Array): LogEntry[] {
+  return [...findRecords(bytes, start)].flatMap(({ record }) =>
+    record.type === 'entry' && record.entry.kind === 'command' ? [record.entry] : [],
+  );
 }
 
 async function hasMagic(file: OpenFile, path: string): Promise<boolean> {

@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { LicError, type LogEntry } from '@lic/interfaces';
 import {
+  amendmentOf,
   type CustomerLog,
   endOf,
+  type LogAmendment,
   type LogContents,
   type LogWriter,
   logInUse,
@@ -66,14 +68,17 @@ export class TenureLog implements CustomerLog {
   }
 
   /** Cuts the log at its first gap. The entries after the gap are first saved in a document, one line of JSON each. */
-  async salvage(): Promise<Salvage> {
+  async salvage(amend?: LogAmendment): Promise<Salvage> {
     this.#assertClosed();
     const loaded = await this.#read();
     const { contents, damage } = readablePartOf(loaded);
     const lastIndex = endOf(contents).index;
     if (damage === null) return { damage, lastIndex, keptAt: null };
-    const keptAt = await this.#keep(loaded.contents.entries.slice(contents.entries.length));
+    const readable = loaded.contents.entries.slice(contents.entries.length);
+    const keptAt = await this.#keep(readable);
+    const entries = await amendmentOf(contents, { lastIndex: loaded.lastIndex, readable }, amend);
     await this.#writer.write({ kind: 'cutLog', lastIndex });
+    if (entries.length > 0) await this.#writer.write({ kind: 'append', entries });
     return { damage, lastIndex, keptAt };
   }
 

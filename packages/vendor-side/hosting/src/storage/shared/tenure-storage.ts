@@ -35,7 +35,7 @@ export async function loadTenureStorage({ store, writer, stored, load }: TenureS
     hasLog: async () => log.exists,
     log,
     consensus: () => singleServerConsensus(log),
-    salvageLog: () => log.salvage(),
+    salvageLog: (amend) => log.salvage(amend),
     async erase() {
       await log.erase();
       documents.clear();
