@@ -18,7 +18,7 @@ interface NamedFile {
 /** The last result. Its key has the hashes of the resets, which cover all earlier records. */
 let known: { readonly key: string; readonly shifts: readonly Shift[] } | undefined;
 
-/** The shifts of a record. A reset begins a file, so only the files between a wrong step and its reset are read. */
+/** The shifts of a record. A reset begins a file, so only the files around a wrong step, up to its reset, are read. */
 export async function shiftsOfFiles(files: readonly NamedFile[]): Promise<readonly Shift[]> {
   if (files.some(({ day }) => day === undefined)) return shiftsIn(files);
   const needed = new Set<NamedFile>();
@@ -26,10 +26,11 @@ export async function shiftsOfFiles(files: readonly NamedFile[]): Promise<readon
   for (const [at, { path }] of files.entries()) {
     const reset = resetAtStartOf(path);
     if (reset === undefined) continue;
-    const ofStep = files.findLastIndex(({ first }) => first < reset.step);
-    const lastRight = files.findLastIndex(({ day = '' }, one) => one <= ofStep && day < reset.at.slice(0, day.length));
-    const isRecorded = (files[ofStep]?.day ?? '') <= reset.at;
-    for (const file of files.slice(Math.max(0, isRecorded ? ofStep : lastRight), at + 1)) needed.add(file);
+    // A step without a record is assumed at a change of day, before both the step's number and the new time.
+    const before = files.filter(({ first }) => first < reset.step);
+    const stepDay = before.at(-1)?.day ?? '';
+    const lastRight = before.findLastIndex(({ day = '' }) => day < stepDay && day < reset.at.slice(0, day.length));
+    for (const file of files.slice(Math.max(0, lastRight), at + 1)) needed.add(file);
     hashes.push(reset.hash);
   }
   if (needed.size === 0) return [];

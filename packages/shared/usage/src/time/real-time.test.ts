@@ -272,6 +272,22 @@ describe('after a reset', () => {
     expect((await record.statement('2026-10')).seats).toMatchObject([{ seatHours: 27 }]);
   });
 
+  it.each([9, 60])('use counts although records without a step were %d hours ahead', async (aheadHours) => {
+    const story = begin();
+    for (let hour = 10; hour < 130; hour += 24) story.hold([hour, hour + 1], 'ana', 'cad');
+    story
+      .add(108, 'opened')
+      .add(109, 'timeReset', { change: { steps: 1, aheadHours: -aheadHours } })
+      .hold([110, 114], 'ben', 'cad');
+    const step = story.records.find(({ kind }) => kind === 'opened')!.n;
+    const records = story.records.map((record) => (record.kind === 'timeReset' ? { ...record, step } : record));
+    Object.defineProperty(story, 'records', { value: records });
+    const record = await recordOf(story, december);
+    expect(byUser(await record.summary())).toEqual({ ana: [5, 1], ben: [4, 4] });
+    expect(byUser(await record.summary(109.5 - aheadHours, 115 - aheadHours))).toEqual({ ben: [4, 4] });
+    expect((await record.statement('2026-10')).seats).toMatchObject([{ seatHours: 9 }]);
+  });
+
   it('a single pass that could not hold back enough asks for a second one', () => {
     const [license, step, granted, ended, reset] = begin()
       .clock(1, { step: 'accepted', aheadHours: years })

@@ -32,8 +32,8 @@ interface Jump {
  */
 export class ShiftFinder {
   #jumps: Jump[] = [];
-  /** Long intervals between other records. Before ledger version 16, a step had no record of its own. */
-  readonly #silences: Jump[] = [];
+  /** The intervals between other records in which the day changes. Before ledger version 16, a step had no record. */
+  readonly #dayChanges: Jump[] = [];
   #firstMs: number | undefined;
   #lastMs: number | undefined;
 
@@ -58,8 +58,8 @@ export class ShiftFinder {
     this.#firstMs ??= atMs;
     this.#lastMs = atMs;
     if (record.kind !== 'clock' && record.kind !== 'timeReset') {
-      if (atMs - lastMs > dayMs)
-        this.#silences.push({ n, fromMs: lastMs, atMs, gapMs: atMs - lastMs, realMs: atMs - lastMs });
+      if (Math.floor(atMs / dayMs) > Math.floor(lastMs / dayMs))
+        this.#dayChanges.push({ n, fromMs: lastMs, atMs, gapMs: atMs - lastMs, realMs: atMs - lastMs });
     } else if (gapMs !== 0) {
       this.#jumps.push({ n, fromMs: Date.parse(record.from), atMs, gapMs, realMs: gapMs });
       if (record.kind === 'timeReset') this.#undo(record.step, atMs);
@@ -85,7 +85,8 @@ export class ShiftFinder {
 
   #firstUndone(step: number, toMs: number): Jump {
     const recorded = this.#jumps.find(({ n, fromMs }) => n === step && fromMs <= toMs);
-    const silent = this.#silences.findLast(({ n, fromMs, atMs }) => n <= step && fromMs <= toMs && toMs < atMs);
+    // Records that are later than the reset are wrong too, and would hide the use after it.
+    const silent = this.#dayChanges.findLast(({ n, fromMs }) => n <= step && fromMs <= toMs);
     const n = (this.#firstMs ?? toMs) > toMs ? 0 : step;
     return recorded ?? silent ?? { n, fromMs: Number.NEGATIVE_INFINITY, atMs: toMs, gapMs: 0, realMs: 0 };
   }
