@@ -32,11 +32,11 @@ export function findingsAgainstFiled(statement: Statement, others: readonly Stat
 
 /**
  * Whether a statement was made in a license time that was reset before `later`: it claims to reach beyond the month of
- * `later`, which has newer records.
+ * `later`, which has newer records. The numbers of another instance's records say nothing.
  */
 function isUndone(statement: Statement, later: Statement): boolean {
   const reachesBeyond = statement.month > later.month || (statement.month === later.month && isOver(statement));
-  return reachesBeyond && statement.head.record < later.head.record;
+  return reachesBeyond && statement.instance === later.instance && statement.head.record < later.head.record;
 }
 
 /** The months without a complete statement between this one and the nearest complete ones. */

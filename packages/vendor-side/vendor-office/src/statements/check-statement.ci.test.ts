@@ -108,6 +108,12 @@ it('sets aside the statements of a wrong time, once a later one shows its reset'
   expect(await codes(3, { after: position(20), head: position(30) })).toEqual([]);
 });
 
+it('reports a second instance with a shorter record, also after a reset', async () => {
+  const { codes } = await customer();
+  await codes(1, { head: position(20), incidents: [{ code: 'TIME_RESET', times: 1 }] });
+  expect(await codes(2, { instance: 'two' })).toEqual(['CHAIN_BROKEN', 'SECOND_INSTANCE']);
+});
+
 it('counts a recovery once, and reports an instance that no recovery explains', async () => {
   const { office, signed, codes } = await customer();
   await codes(1);
