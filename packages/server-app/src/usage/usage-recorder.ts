@@ -143,6 +143,8 @@ export class UsageRecorder {
         this.#onOpened = resolve;
         this.#begin();
       });
+    // A single server fetches nothing, so it begins to serve with its files at rest.
+    while (this.#work !== undefined && this.#peers.others().length === 0) await this.#work;
     return this.#directory.found;
   }
 

@@ -89,4 +89,5 @@ it('reports all days of sixty features that are in daily use', { tags: 'slow' },
   const { features } = hostedFiguresSchema.parse(customer.server.figures());
   expect(features.map(({ days }) => days.length)).toEqual(names.map(() => figureLimits.days));
   expect(JSON.stringify(features).length).toBeGreaterThan(65_536);
+  await customer.sleep();
 });
