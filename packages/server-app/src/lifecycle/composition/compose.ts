@@ -84,7 +84,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     suspensions: cluster.suspensions,
     ...context,
   });
-  receipts.onProof = (mark) => losses.shown(mark);
+  receipts.reportTo((mark) => losses.shown(mark));
   const term: LeadershipTerm = composeTerm(context, {
     activeClock,
     endingAges,

@@ -1,13 +1,16 @@
 import { silentLogger } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
 import { expect, it } from 'vitest';
-import { ShownReceipts } from './shown-receipts.ts';
+import { earlyReceiptsMax, ShownReceipts } from './shown-receipts.ts';
 
 const nowMs = 1_000 * dayMs;
 
-/** The record numbers of the receipts that count as proof, if these authentic ones are shown in turn. */
-async function proofsAmong(...marks: readonly { records: number; atMs: number }[]): Promise<number[]> {
-  const receipts = new ShownReceipts({
+const receiptFor = (records: number, atMs: number): string =>
+  `${records} ${'0'.repeat(64)} ${atMs} ed25519:${'A'.repeat(43)} ${'A'.repeat(86)}`;
+
+/** To this server, every receipt is authentic. */
+function trustingServer(): ShownReceipts {
+  return new ShownReceipts({
     runtime: { now: () => nowMs },
     logger: silentLogger,
     options: { scheme: { verify: async () => true } },
@@ -16,10 +19,15 @@ async function proofsAmong(...marks: readonly { records: number; atMs: number }[
     roster: { isServer: () => true },
     calls: { handle() {} },
   });
+}
+
+/** The record numbers of the receipts that count as proof, if these authentic ones are shown in turn. */
+async function proofsAmong(...marks: readonly { records: number; atMs: number }[]): Promise<number[]> {
+  const receipts = trustingServer();
   const proofs: number[] = [];
-  receipts.onProof = ({ records }) => proofs.push(records);
+  receipts.reportTo(({ records }) => proofs.push(records));
   for (const { records, atMs } of marks) {
-    receipts.shown(`${records} ${'0'.repeat(64)} ${atMs} ed25519:${'A'.repeat(43)} ${'A'.repeat(86)}`);
+    receipts.shown(receiptFor(records, atMs));
     await Promise.resolve();
   }
   return proofs;
@@ -36,4 +44,15 @@ it('counts a receipt with a lower number from after a recovery', async () => {
 
 it.for([0, 900])('counts a later record although license time stood still, or was reset by %i days', async (days) => {
   expect(await proofsAmong({ records: 5, atMs: nowMs + days * dayMs }, { records: 9, atMs: nowMs })).toEqual([5, 9]);
+});
+
+it('keeps the latest receipts that are shown before the server has joined its triad', async () => {
+  const receipts = trustingServer();
+  const shown = Array.from({ length: earlyReceiptsMax + 1 }, (_, at) => at + 2);
+  for (const records of shown) receipts.shown(receiptFor(records, nowMs));
+  await Promise.resolve();
+  const proofs: number[] = [];
+  receipts.reportTo(({ records }) => proofs.push(records));
+  await Promise.resolve();
+  expect(proofs).toEqual(shown.slice(1));
 });

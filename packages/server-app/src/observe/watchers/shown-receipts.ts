@@ -9,12 +9,16 @@ type ShownReceiptsParts = Pick<
   'runtime' | 'logger' | 'options' | 'ledger' | 'peers' | 'calls' | 'roster'
 >;
 
+/** The most receipts that wait while the server has not joined its triad. One from after a copy is proof enough. */
+export const earlyReceiptsMax = 256;
+
 /** Verifies the receipts that clients show. Each names a record that was committed, which the log must still have. */
 export class ShownReceipts {
-  /** Called with each authentic receipt that the previous one does not cover. */
-  onProof: ((mark: UsageMark) => void) | undefined;
   readonly #parts: ShownReceiptsParts;
   readonly #startedMs: number;
+  /** The latest receipts from before {@link reportTo}. Their clients stay connected, and don't show them again. */
+  readonly #early = new Set<string>();
+  #onProof: ((mark: UsageMark) => void) | undefined;
   #last = { records: 0, atMs: 0 };
 
   constructor(parts: ShownReceiptsParts) {
@@ -27,20 +31,33 @@ export class ShownReceipts {
     });
   }
 
+  /** Reports each authentic receipt that the previous one does not cover. Call it once the server has joined. */
+  reportTo(onProof: (mark: UsageMark) => void): void {
+    this.#onProof = onProof;
+    for (const text of this.#early) this.shown(text);
+    this.#early.clear();
+  }
+
   /** A client has shown this receipt in its hello. It is ignored unless a server of this instance has signed it. */
   shown(text: string): void {
     const { ledger, roster, peers, options, logger } = this.#parts;
     const receipt = parseReceipt(text);
-    if (receipt === undefined || this.#isCovered(receipt) || peers.instance === null) return;
+    if (receipt === undefined || this.#isCovered(receipt)) return;
+    const onProof = this.#onProof;
+    if (onProof === undefined || peers.instance === null) {
+      const [oldest = text] = this.#early.add(text);
+      if (this.#early.size > earlyReceiptsMax) this.#early.delete(oldest);
+      return;
+    }
     const { records, hash, atMs } = receipt;
     // The usual case after a failover costs nothing: this server was running when the receipt was signed.
     if (atMs > this.#startedMs && records <= ledger.usage().records) return;
     if (!roster.isServer(receipt.key)) return;
     isSigned(receipt, peers.instance, options.scheme).then(
       (isValid) => {
-        if (!isValid || this.#isCovered(receipt) || this.onProof === undefined) return;
+        if (!isValid || this.#isCovered(receipt)) return;
         this.#last = { records, atMs };
-        this.onProof({ records, hash, atMs });
+        onProof({ records, hash, atMs });
       },
       (error: unknown) => logger.debug('a receipt could not be verified', { code: errorCode(error) }),
     );
