@@ -31,6 +31,7 @@ import { assertOfficePath } from './local-path.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
 import { MovedLine } from './moved-line.ts';
+import { hasServicePid } from './pid-locks.ts';
 import { hasService, ServiceLock } from './service-lock.ts';
 
 /** The locks that the running code holds, by the absolute path of their office. A released lock is removed. */
@@ -212,8 +213,9 @@ export class OfficeDirectory extends OfficeStore {
     return this.#service !== undefined || hasService(this);
   }
 
+  /** Previews ask this without the office's lock, so testing the service's lock could make a starting service fail. */
   override mayBeClone(): boolean {
-    return isInGit(this.path) && !this.isServed();
+    return isInGit(this.path) && this.#service === undefined && !hasServicePid(this);
   }
 
   /** Gives each customer a journal, and returns whether anything was left to do. Throws as {@link change} does. */

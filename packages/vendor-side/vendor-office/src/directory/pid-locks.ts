@@ -74,6 +74,12 @@ export function writeServicePid(office: Location): Promise<void> {
   return writeFile(servicePidPath(office), `${lines.join('\n')}\n`);
 }
 
+/** Whether a service runs on this copy of the office, or has ended there without stopping. It takes no lock. */
+export function hasServicePid(office: Location): boolean {
+  const [, , inode] = readBytes(servicePidPath(office)).toString().split('\n');
+  return inode === inodeOf(office);
+}
+
 /** The id of a process on this machine that serves the office without the kernel's lock, if there is one. */
 export function unlockedServicePid(office: Location): number | undefined {
   const [pid, birth, inode, mark] = readBytes(servicePidPath(office)).toString().split('\n');

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { sha256Hex } from '@lic/core';
 import { runtime } from '@lic/runtime';
@@ -7,6 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { lockWaitMs } from '../store/office-store.ts';
 import { SampleOffice } from '../testing/sample-office.ts';
 import { acquireLock } from './lock.ts';
+import { OfficeDirectory } from './office-directory.ts';
 
 /** The stamp of a process, as releases write it into their locks. */
 function releasedBirthOf(pid: number): string {
@@ -51,4 +52,17 @@ describe.skipIf(process.platform !== 'linux')('a process that was killed but not
     await clerk.kill();
     expect(await attempt()).toBe(expected);
   });
+});
+
+it("tells the service's copy from a clone without opening the service's lock", async () => {
+  await using sample = await SampleOffice.make();
+  mkdirSync(sample.directory.at('.git'));
+  const clerk = new OfficeDirectory(sample.directory.path);
+  const stop = await sample.office.directory.serve();
+  expect(clerk.mayBeClone()).toBe(false);
+  await stop();
+  // Locking a directory would fail.
+  rmSync(sample.directory.at('.lic/service.lock'));
+  mkdirSync(sample.directory.at('.lic/service.lock'));
+  expect(clerk.mayBeClone()).toBe(true);
 });
