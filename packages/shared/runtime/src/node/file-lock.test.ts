@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -76,6 +76,19 @@ describe.skipIf(process.platform === 'win32')('on Unix (needs Unix)', () => {
     cpSync(dirname(path), dirname(copy), { recursive: true });
     expect([isFileLocked(path), isFileLocked(copy)]).toEqual([true, false]);
     lock?.release();
+  });
+
+  it.for(['ENOTSUP', 'ENOLCK'])('says that locks are unavailable if macOS refuses one with %s', (code) => {
+    const script = `import fs from 'node:fs';
+      import { syncBuiltinESMExports } from 'node:module';
+      import { constants } from 'node:os';
+      Object.defineProperty(process, 'platform', { value: 'darwin' });
+      const { tryLockFile } = await import(${JSON.stringify(new URL('file-lock.ts', import.meta.url))});
+      fs.openSync = () => { throw Object.assign(new Error(), { code: 'UNKNOWN', errno: -constants.errno.${code} }); };
+      syncBuiltinESMExports();
+      try { tryLockFile(${JSON.stringify(newPath())}); } catch (error) { process.stdout.write(error.code); }`;
+    const args = ['--conditions=@lic/source', '--input-type=module', '--eval', script];
+    expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('LOCK_UNAVAILABLE');
   });
 
   it('follows no link', () => {

@@ -14,7 +14,7 @@ import {
   statSync,
   writeSync,
 } from 'node:fs';
-import { hostname } from 'node:os';
+import { hostname, constants as osConstants } from 'node:os';
 import { delimiter, dirname } from 'node:path';
 import { errorCode, LicError } from '@lic/interfaces';
 import { isTransient } from '@lic/interfaces/internal';
@@ -39,6 +39,8 @@ const lockingFlags: Partial<Record<NodeJS.Platform, number>> = {
 /** Undefined on Linux, where opening a file can't lock it. */
 const lockingFlag = lockingFlags[process.platform];
 const lockedCode = process.platform === 'win32' ? 'EBUSY' : 'EAGAIN';
+/** How a file system refuses a locking flag. Node's errors don't name all of these, so their numbers are compared. */
+const refusedCodes = ['ENOTSUP', 'EOPNOTSUPP', 'ENOLCK'] as const;
 const holderPattern = /^process \d+ on [\w.-]{1,255}(?=\n)/;
 
 /**
@@ -83,8 +85,11 @@ function lockedDescriptor(path: string, open: () => number): number | undefined 
   try {
     descriptor = open();
   } catch (error) {
-    if (lockingFlag !== undefined && errorCode(error) === lockedCode) return undefined;
-    throw error;
+    if (lockingFlag === undefined) throw error;
+    if (errorCode(error) === lockedCode) return undefined;
+    const { errno = 0 } = error as NodeJS.ErrnoException;
+    const refusal = refusedCodes.find((code) => osConstants.errno[code] === -errno);
+    throw refusal === undefined ? error : unavailable(path, `${refusal}. Use a file system that supports locks.`);
   }
   let isLocked = false;
   try {
