@@ -35,6 +35,24 @@ describe('the log in a file', () => {
     }
   });
 
+  it('keeps the oldest and the newest copy of a torn log', async () => {
+    const disk = new SimulatedDisk();
+    const fileSystem = disk.fileSystem();
+    const copies = async () => (await fileSystem.list('/a')).filter((name) => name.includes('.torn-'));
+    const made: string[] = [];
+    for (let life = 0; life < 4; life++) {
+      const engine = await runOn(fileSystem);
+      made.push(...(await copies()).filter((name) => !made.includes(name)));
+      await engine.commit(numbered(4));
+      await Promise.all(['first', 'second', 'x'.repeat(10_000)].map((text) => engine.commit([text])));
+      await engine.consensus.stop();
+      const whole = (await readFile(fileSystem, path)) ?? expect.unreachable();
+      await replaceFile(fileSystem, path, whole.subarray(0, Buffer.from(whole).lastIndexOf('x'.repeat(100))));
+    }
+    expect(made).toHaveLength(3);
+    expect(new Set(await copies())).toEqual(new Set([made[0], made[2]]));
+  });
+
   it('reports a changed byte, or else has lost nothing, and salvages a prefix', async () => {
     const fileSystem = memoryFileSystem();
     const commands = numbered(120);

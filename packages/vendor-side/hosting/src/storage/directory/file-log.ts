@@ -1,4 +1,4 @@
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { type FileSystem, LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
 import { systemErrorKind } from '@lic/interfaces/internal';
 import { closeQuietly, readAroundErrors, sealOffset, writeFully } from '@lic/replication/internal';
@@ -53,11 +53,9 @@ export class FileLog implements CustomerLog {
       const record = this.#recordOfWhole(log);
       // Damage to a last batch without a seal looks the same. A full disk, the usual cause, must not stop the customer.
       if (log.isTorn)
-        await copyLog(this.#place, `${this.#place.path}.torn-${endOf(log.contents).index + 1}`).catch(
-          (error: unknown) => {
-            if (systemErrorKind(error) !== 'noSpace') throw error;
-          },
-        );
+        await keepTornLog(this.#place, endOf(log.contents).index + 1).catch((error: unknown) => {
+          if (systemErrorKind(error) !== 'noSpace') throw error;
+        });
       // Without a seal, the last batch may be in the page cache only, and after a failed sync no later one would store
       // it. A new file makes it durable before anybody sees its effects, and drops a torn tail.
       const end = log.isSealed ? log.end : await writeLog(this.#place, record, log.contents);
@@ -178,6 +176,19 @@ export async function readLog({ fileSystem, path }: Omit<LogPlace, 'label'>): Pr
   } finally {
     await closeQuietly(file);
   }
+}
+
+/** Copies a log that is torn at this index. Of such copies, only the oldest and this one stay. */
+async function keepTornLog(place: LogPlace, index: number): Promise<void> {
+  const { fileSystem, path } = place;
+  await copyLog(place, `${path}.torn-${index}`);
+  const prefix = `${basename(path)}.torn-`;
+  const others = (await fileSystem.list(dirname(path)))
+    .filter((name) => name.startsWith(prefix))
+    .map((name) => Number(name.slice(prefix.length)))
+    .filter((other) => Number.isInteger(other) && other !== index)
+    .sort((a, b) => a - b);
+  for (const other of others.slice(1)) await fileSystem.remove(`${path}.torn-${other}`);
 }
 
 /** Copies a log file durably, and returns its bytes. Sectors that can't be read become zeros. */
