@@ -73,6 +73,7 @@ export {
   foldedNamesVersion,
   frozenWaitVersion,
   incidentsVersion,
+  inheritedDrainVersion,
   lastingYieldVersion,
   leaseExtensionVersion,
   ledgerVersions,

@@ -5,6 +5,7 @@ import { movedSeatsVersion, refusalError } from '@lic/core/internal';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
+import { inheritedDrain } from '../../cluster/license/inherited-drain.ts';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
 import { previewReload } from '../../cluster/license/reload-preview.ts';
@@ -76,7 +77,9 @@ async function carryOut(
   const current = ledger.license();
   if (current !== null) logRules.checkServerExchange(current, next.license, consensus.status().members);
   const superseded = ledger.superseded(next.licenses);
-  const answer = (...first: string[]): string => [...first, ...remarks, ...supersededWarning(superseded)].join(' ');
+  const drains = current === null ? [] : inheritedDrain(current, next.license, ledger.summary());
+  const answer = (...first: string[]): string =>
+    [...first, ...remarks, ...drains, ...supersededWarning(superseded)].join(' ');
   const facts = {
     licenseHash: next.hash,
     ...(superseded.length > 0 && { superseded: superseded.map(({ id }) => id) }),

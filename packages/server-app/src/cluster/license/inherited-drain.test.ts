@@ -1,0 +1,17 @@
+import type { License } from '@lic/core';
+import { inheritedDrainVersion } from '@lic/core/internal';
+import { expect, it } from 'vitest';
+import { inheritedDrain } from './inherited-drain.ts';
+
+const licenseOf = (...names: string[]) => ({ servers: names.map((name) => ({ name, key: name })) }) as License;
+
+it.for([
+  ['a drained server', 'ash birch oak', 'cedar', inheritedDrainVersion, 1],
+  ['another server', 'ash birch oak', 'ash', inheritedDrainVersion, 0],
+  ['two servers', 'ash elm oak', 'cedar', inheritedDrainVersion, 0],
+  ['a drained server during a held upgrade', 'ash birch oak', 'cedar', inheritedDrainVersion - 1, 0],
+] as const)('says whether the successor of %s is drained', ([, names, key, ledgerVersion, count]) => {
+  const [current, next] = [licenseOf('ash', 'birch', 'cedar'), licenseOf(...names.split(' '))];
+  const remarks = inheritedDrain(current, next, { drained: [key], ledgerVersion });
+  expect(remarks).toEqual(Array(count).fill(expect.stringContaining('`lic undrain oak`')));
+});

@@ -1,0 +1,18 @@
+import type { License } from '@lic/core';
+import { inheritedDrainVersion, serverChanges } from '@lic/core/internal';
+
+/** The remark on a license that replaces a drained server, whose successor the ledger drains too. */
+export function inheritedDrain(
+  current: License,
+  next: License,
+  { drained, ledgerVersion }: { readonly drained: readonly string[]; readonly ledgerVersion: number },
+): string[] {
+  const { added, removed } = serverChanges(current, next);
+  const isExchange = added.length === 1 && removed.length === 1 && ledgerVersion >= inheritedDrainVersion;
+  if (!isExchange || !removed.some((key) => drained.includes(key))) return [];
+  return next.servers
+    .filter(({ key }) => added.includes(key))
+    .map(
+      ({ name }) => `${name} replaces a drained server, so it is drained too until you run \`lic undrain ${name}\`.`,
+    );
+}
