@@ -48,6 +48,7 @@ export function planNewLedger(situation: Situation): Step[] {
     case 'serversStalled':
       return [advise({ kind: 'stalledServers', addresses: verdict.addresses })];
     case 'lossUnconfirmed':
+      if (situation.own?.hasLocalLog === false) return [...stop, advise({ kind: 'leaveSharedLog' })];
       return [...stop, advise({ kind: 'backupOrLoss', isOldMachine: oldMachineIn(acceptance) !== undefined })];
     case 'alreadyStarted':
       return [...warnings, ...askForOthers];

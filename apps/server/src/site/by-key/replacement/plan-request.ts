@@ -76,6 +76,7 @@ function adviceOnSingleServer({ servers, hasBackup }: MachineFacts, sale: Sale, 
   );
   const here = wanted.servers[wanted.rank - 1];
   const there = wanted.servers.find((one) => one !== here && sale.servers.map(endpointOf).includes(endpointOf(one)));
+  if (own?.hasLocalLog === false && wanted.servers.length > 1) return advise({ kind: 'leaveSharedLog' });
   const from = own?.hasLedger === true && own.hasLocalLog ? here : there;
   return advise(
     from === undefined ? { kind: 'newLedger', after: 'singleServer', hasBackup } : { kind: 'carriesOver', from },

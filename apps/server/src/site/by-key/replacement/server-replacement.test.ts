@@ -176,6 +176,24 @@ it('waits until a single server has stopped, and saves its data before it grows'
   ]);
 });
 
+it('says beforehand how a single server on etcd keeps its data, and starts nothing without that', async () => {
+  class OnEtcd extends FakeMachine {
+    override async inspect(): Promise<MachineFacts> {
+      const facts = await super.inspect();
+      return { ...facts, servers: facts.servers.map((server) => ({ ...server, hasLocalLog: false })) };
+    }
+  }
+  const single = await machine(1);
+  await licensed(single);
+  const first = command(single, [1, 2, 3], OnEtcd);
+  const others = [command(await machine(2), [1, 2, 3]), command(await machine(3), [1, 2, 3])];
+  expect((await round(first, ...others))[0]).toBe('leaveSharedLog');
+  await vendor.accept(false);
+  if (single.server !== undefined) single.server.isRunning = false;
+  expect(await round(command(single, [1, 2, 3], OnEtcd))).toEqual(expect.arrayContaining(['leaveSharedLog']));
+  expect(single.server?.isRunning).toBe(false);
+});
+
 const orders = [
   [1, 2, 3],
   [1, 3, 2],

@@ -9,6 +9,8 @@ export type Advice =
   | { readonly kind: 'newLedger'; readonly after: 'singleServer' | 'triad'; readonly hasBackup: boolean }
   /** The single server is one of the three, and brings its data. */
   | { readonly kind: 'carriesOver'; readonly from: string }
+  /** This machine's single server has its log in a service such as etcd, which the new machines don't know. */
+  | { readonly kind: 'leaveSharedLog' }
   /** The triad does not form without a backup or `--yes`. With `isOldMachine`, only a backup on this machine helps. */
   | { readonly kind: 'backupOrLoss'; readonly isOldMachine: boolean }
   | { readonly kind: 'backupUnused' }
