@@ -5,6 +5,7 @@ import { checkUsage } from '@lic/core';
 import { parseUsageLine } from '@lic/core/internal';
 import { hourMs } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
+import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { linesOfPaths } from '../node/record-files.ts';
@@ -313,4 +314,52 @@ it('a refused step is an incident also in the statements of earlier months', asy
   const story = begin().add(november + 1, 'incident', { code: 'TIME_STEP_REFUSED', text: '' });
   const { statement } = await recordOf(story, november + 2);
   expect((await statement('2026-10')).incidents).toEqual([{ code: 'TIME_STEP_REFUSED', times: 1 }]);
+});
+
+it('any period has the hours in which a server ran, for random holds, outages and wrong years', {
+  tags: 'slow',
+}, async () => {
+  const random = seededRandom(1);
+  const hours = (): readonly [number, number] => {
+    const ends = [0, 1].map(() => 1 + Math.floor(150 * random.float()));
+    return [Math.min(...ends), Math.max(...ends) + 1];
+  };
+  for (let run = 0; run < 12; run++) {
+    const wanted = [true, true, false, false].map((isBorrow) => ({ span: hours(), isBorrow }));
+    const outages = Array.from({ length: run % 3 }, hours);
+    const wrong = hours();
+    const period = hours();
+    const isOff = (hour: number) => outages.some(([from, to]) => hour >= from && hour < to);
+    const onceUp = (hour: number): number => (isOff(hour) ? onceUp(hour + 1) : hour);
+    const story = begin();
+    const [stepAt, resetAt] = [onceUp(wrong[0]), onceUp(wrong[1])];
+    let steps = 0;
+    for (let hour = 1, downAt = 0; hour <= 152; hour++) {
+      if (isOff(hour) && !isOff(hour - 1)) downAt = hour;
+      if (isOff(hour)) continue;
+      if (isOff(hour - 1)) story.outage([downAt, hour]);
+      if (isOff(hour - 1) && steps > 0) steps++;
+      if (hour === stepAt) story.clock(hour, { step: 'accepted', aheadHours: years });
+      if (hour === stepAt) steps = 1;
+      if (hour === resetAt) story.reset(hour, steps);
+    }
+    const expected = wanted.map(({ span, isBorrow }, at) => {
+      const [from, to] = [onceUp(span[0]), onceUp(span[1])];
+      // The expiry of a borrow is in license time.
+      const until = span[1] + (from >= stepAt && from < resetAt ? years : 0);
+      story.hold([from, to], `user${at}`, 'cad', isBorrow ? { ...borrow(until), grant: `b${at}` } : {});
+      const counts = (hour: number) => hour >= from && hour < to && (!isOff(hour) || (isBorrow && hour < span[1]));
+      return Array.from({ length: 152 }, (_, hour) => hour).filter(counts);
+    });
+    const record = await recordOf(story, december);
+    const found = byUser(await record.summary(...period));
+    for (const [at, counted] of expected.entries()) {
+      const { length } = counted.filter((hour) => hour >= period[0] && hour < period[1]);
+      expect(found[`user${at}`] ?? [0, 0], JSON.stringify({ run, at, wanted, outages, wrong, period })).toEqual([
+        length,
+        length,
+      ]);
+    }
+    expect((await record.statement('2026-10')).seats[0]?.seatHours ?? 0).toBe(expected.flat().length);
+  }
 });
