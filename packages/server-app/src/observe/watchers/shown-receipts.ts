@@ -1,13 +1,17 @@
-import { errorCode } from '@lic/interfaces';
+import { errorCode, type SignatureScheme } from '@lic/interfaces';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { isSigned, parseReceipt } from '../../sessions/holds/receipts.ts';
 import type { UsageMark } from '../../usage/usage-mark.ts';
 
-type ShownReceiptsParts = Pick<
-  ServerContext,
-  'runtime' | 'logger' | 'options' | 'ledger' | 'peers' | 'calls' | 'roster'
->;
+interface ShownReceiptsParts extends Pick<ServerContext, 'logger'> {
+  readonly runtime: Pick<ServerContext['runtime'], 'now'>;
+  readonly options: { readonly scheme: Pick<SignatureScheme, 'verify'> };
+  readonly ledger: { usage(): { readonly records: number } };
+  readonly peers: Pick<ServerContext['peers'], 'instance'>;
+  readonly roster: Pick<ServerContext['roster'], 'isServer'>;
+  readonly calls: Pick<ServerContext['calls'], 'handle'>;
+}
 
 /** The most receipts that wait while the server has not joined its triad. One from after a copy is proof enough. */
 export const earlyReceiptsMax = 256;

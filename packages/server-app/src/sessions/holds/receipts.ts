@@ -28,7 +28,11 @@ export function parseReceipt(text: string): Receipt | undefined {
 }
 
 /** Whether the key that a receipt names has signed it for this triad instance. */
-export function isSigned(receipt: Receipt, instance: string, scheme: SignatureScheme): Promise<boolean> {
+export function isSigned(
+  receipt: Receipt,
+  instance: string,
+  scheme: Pick<SignatureScheme, 'verify'>,
+): Promise<boolean> {
   return scheme.verify(receipt.key, signedBytes(receipt, instance), Buffer.from(receipt.signature, 'base64url'));
 }
 
