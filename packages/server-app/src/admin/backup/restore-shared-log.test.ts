@@ -7,7 +7,7 @@ import { licensesOf } from '../../cluster/license/licenses-of.ts';
 import { vendors } from '../../sessions/testing/licenses.ts';
 import { TestTriad } from '../../sessions/testing/test-triad.ts';
 import { applyTo } from './restore-data-directory.ts';
-import { restoreSharedLog } from './restore-shared-log.ts';
+import { awaitsRestoredStep, restoreSharedLog } from './restore-shared-log.ts';
 
 it.for([timeStepsVersion - 1, timeStepsVersion])(
   'an old backup of ledger version %i moves to the present only if the step is not counted as use',
@@ -38,5 +38,8 @@ it.for([timeStepsVersion - 1, timeStepsVersion])(
       licenseTimeMs: atMs,
       recoveredAtMs: atMs,
     });
+    expect(awaitsRestoredStep(ledger)).toBe(ledgerVersion < timeStepsVersion);
+    applyTo(ledger, { kind: 'tick', at: atMs + 1 });
+    expect(awaitsRestoredStep(ledger)).toBe(false);
   },
 );

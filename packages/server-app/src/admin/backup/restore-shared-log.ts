@@ -1,3 +1,4 @@
+import type { Ledger } from '@lic/core';
 import { timeStepsVersion } from '@lic/core/internal';
 import { type ConfiguredMember, sharedIncarnation } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';
@@ -39,4 +40,10 @@ export async function restoreSharedLog(options: SharedRestoreOptions): Promise<R
     state: ledger.snapshot(),
   });
   return { setAside };
+}
+
+/** Whether a shared log still ends with the recovery of a restore that has left the step to the servers. */
+export function awaitsRestoredStep(ledger: Pick<Ledger, 'summary'>): boolean {
+  const { ledgerVersion, licenseTimeMs, recoveredAtMs } = ledger.summary();
+  return ledgerVersion < timeStepsVersion && recoveredAtMs === licenseTimeMs;
 }

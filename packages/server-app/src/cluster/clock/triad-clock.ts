@@ -231,7 +231,7 @@ class ExchangedClock implements TriadClock {
   }
 
   acceptStart(): void {
-    this.#state = { ...this.#state, start: 'accepted' };
+    if (this.#state.start !== 'over') this.#state = { ...this.#state, start: 'accepted' };
   }
 
   onChange(listener: () => void): void {

@@ -1,4 +1,5 @@
 import { joinLicenses, type LedgerResult } from '@lic/core';
+import { awaitsRestoredStep } from '../../admin/backup/restore-shared-log.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { hintOf, type LeaderView } from '../../cluster/replica/leader-view.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
@@ -94,13 +95,14 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
 
 /** Passes the events of consensus on to the components. */
 export function followConsensus(
-  { status, hub, roster }: ComposedServer,
+  { status, hub, roster, ledger, clock }: ComposedServer,
   member: Member,
   { backend }: ServerParts,
 ): void {
   const { consensus, failback, timeKeeper, term } = member;
   consensus.on({
     onControlGained: (number) => {
+      if (backend.rules.isLogShared && awaitsRestoredStep(ledger)) clock.acceptStart();
       timeKeeper.lead();
       failback.leadershipGained();
       term.gained(number);
