@@ -90,7 +90,7 @@ it('if only the line between the sites fails, the users of the site without the 
   expect({ lossesInA, lossesInB }).toEqual({ lossesInA: [], lossesInB: ['lost'] });
 });
 
-it('the replacement of a witness has to be drained again', async () => {
+it('the replacement of a witness is drained too, and the answer says so', async () => {
   const cluster = await withWitness();
   const first = cluster.server(1);
   const witness = cluster.server(3);
@@ -105,9 +105,8 @@ it('the replacement of a witness has to be drained again', async () => {
   witness.licenseFile = license;
   await cluster.during(witness.start({ isNew: false }));
   const link = await cluster.link(first);
-  await link.admin(first.adminToken, { verb: 'reload', license });
+  const answer = await link.admin(first.adminToken, { verb: 'reload', license });
+  expect(answer).toMatchObject({ message: expect.stringContaining(`lic undrain ${witness.name}`) });
   await cluster.until('the new server to follow', () => witness.state === 'standby');
-  expect(await isDrained()).toBe(false);
-  await drain(cluster, witness.name);
   expect(await isDrained()).toBe(true);
 });
