@@ -53,6 +53,7 @@ const siteLossPaths = [
 
 /** Exceptions that 300 fresh seeds may miss. */
 type RarestPath =
+  | 'excused: a repeat that the other instance has denied'
   | 'excused: a seat lost while a link is down'
   | 'excused: a session that both instances have'
   | 'excused: a holder returns too late to the old site';

@@ -2,7 +2,7 @@ import { type Client, isDenialError } from '@lic/client';
 import { sleep } from '@lic/runtime/internal/async';
 import { Violation } from '../../checks/violation.ts';
 import { returnFeatures } from '../licenses.ts';
-import type { Stage } from '../stage.ts';
+import { instanceOf, type Stage } from '../stage.ts';
 import type { Users } from '../users.ts';
 import type { RejoinList } from './commands.ts';
 
@@ -10,6 +10,8 @@ const { name: feature } = returnFeatures.meter;
 /** More than the steady consumer can lose between a dry run and its rejoin, so that no loss hides a double charge. */
 const batchUnits = 1_000;
 const pauseMs = 4_000;
+/** A request that only one server has seen takes less than this, ms. */
+const repeatedAfterMs = 20;
 
 /** Consumes units of a metered feature, and checks that none is charged twice. */
 export class Meter {
@@ -69,14 +71,20 @@ export class Meter {
   }
 
   async #consume(client: Client, host: string, count: number): Promise<void> {
-    const { trace } = this.#stage;
+    const { cluster, trace, reached } = this.#stage;
+    const sentMs = cluster.world.nowMs;
     try {
       await client.consume(feature, { count });
       trace.add(host, `consumed ${count}`);
       this.#unitsMax += count;
     } catch (error) {
       this.#users.failed(host, feature, error);
-      if (!isDenialError(error)) this.#unitsMax += count;
+      const isDenied = isDenialError(error);
+      // The other instance may have logged the first attempt (guarantee M9 One instance grants).
+      const hasRivals = new Set(cluster.servers.filter(({ isUp }) => isUp).map(instanceOf)).size > 1;
+      const isDeniedRepeat = isDenied && hasRivals && cluster.world.nowMs - sentMs >= repeatedAfterMs;
+      if (isDeniedRepeat) reached('excused: a repeat that the other instance has denied');
+      if (!isDenied || isDeniedRepeat) this.#unitsMax += count;
     }
   }
 }
