@@ -98,6 +98,7 @@ export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.
 export { policyUnder } from './ledger/state/indexed-policy.ts';
 export { holdOf } from './ledger/terms/lease-bounds.ts';
 export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
+export type { ResetRequest } from './ledger/terms/reset-plan.ts';
 export { supersededText } from './ledger/terms/superseded-licenses.ts';
 export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { licenseEndMs } from './license/add-licenses.ts';

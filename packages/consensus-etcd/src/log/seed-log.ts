@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { type ConfiguredMember, LicError } from '@lic/interfaces';
 import { Gateway } from '../gateway/gateway.ts';
 import { createdAt, type Operation, put, read, transact } from '../gateway/transaction.ts';
@@ -13,6 +12,8 @@ import { makeNewest, writeChunks } from './snapshot.ts';
 const answerMs = 10_000;
 /** The log begins with a gap, so that every server loads the snapshot. */
 const seedIndex = 2;
+/** The random part of the snapshot's name, which keeps the chunks of two attempts apart. */
+const nameBytes = 9;
 
 /** The beginning of a triad that has a state before its first entry. */
 export interface LogSeed {
@@ -39,7 +40,8 @@ export async function seedLog(options: EtcdOptions, seed: LogSeed, context: Peek
   const record = storedRecord(seed.record);
   using namespace = emptyNamespace(options, context, record);
   const { keys, write } = namespace;
-  const written = await writeChunks(keys, `${seedIndex}-${randomUUID()}`, seed.state, write);
+  const name = `${seedIndex}-${Buffer.from(context.runtime.random(nameBytes)).toString('base64url')}`;
+  const written = await writeChunks(keys, name, seed.state, write);
   await write([
     put(keys.triad, record),
     put(keys.batch(seedIndex), encodeBatch(1, [{ kind: 'noop', data: new Uint8Array(0) }])),

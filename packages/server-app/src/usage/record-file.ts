@@ -21,7 +21,7 @@ export async function* linesOf(
   file: Pick<OpenFile, 'read'>,
   fromByte: number,
   endByte: number,
-): AsyncGenerator<FileLine> {
+): AsyncGenerator<FileLine, undefined> {
   const decoder = new TextDecoder();
   let rest = new Uint8Array(0);
   let restAt = fromByte;

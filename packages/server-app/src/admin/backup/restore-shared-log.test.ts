@@ -22,7 +22,7 @@ it.for([timeStepsVersion - 1, timeStepsVersion])(
       kind: 'open',
       at: backupMs,
       ...licensesOf(license),
-      settings: triad.ledger.summary().settings,
+      settings: triad.ledger.summary().settings!,
       isNew: true,
       ledgerVersion,
     });

@@ -75,11 +75,6 @@ export function refusesLeader({ status }: Pick<ServerCondition, 'status'>): bool
   return status?.localLog?.refusedLeader !== undefined;
 }
 
-/** Whether this server has committed entries that a peer lacks, because that peer has committed others. */
-export function hasOtherHistory({ status }: Pick<ServerCondition, 'status'>): boolean {
-  return refusesLeader({ status }) || status?.histories?.some(({ relation }) => relation === 'other') === true;
-}
-
 /**
  * Whether this server's log is of no use after the recovery of `peer`: it is an older copy, or has another history. An
  * empty directory joins the new instance by itself, and a damaged one is left for an administrator to examine.

@@ -1,4 +1,4 @@
-import type { ClockStep } from '@lic/core/internal';
+import type { ClockStep, ResetRequest } from '@lic/core/internal';
 import type { Logger, PeerId, PeerLink, PeerNetwork, Runtime, Timer } from '@lic/interfaces';
 import { decodeClock, encodeAnswer, encodeQuestion } from './clock-frames.ts';
 import {
@@ -32,7 +32,7 @@ export interface TriadClock {
   /** Keeps stamps from advancing beyond this time. Only the clock of a hosted server can be held. */
   holdAt?(atMs: number): void;
   /** What a reset has to say about this clock. */
-  readonly resetFields?: { readonly isHosted: true };
+  readonly resetFields?: Omit<ResetRequest, 'toMs'>;
   /** Called when the leader uses a stamp for a command. Returns why license time has jumped, in case it has. */
   stamped(): ClockStep;
   /** Stamps continue from this earlier time, as if a reset was applied already. Undefined: the proposal has ended. */

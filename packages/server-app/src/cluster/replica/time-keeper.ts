@@ -1,5 +1,5 @@
 import type { LedgerCommand, LedgerResult } from '@lic/core';
-import { type ClockStep, encodeCommand, timeStepsVersion } from '@lic/core/internal';
+import { type ClockStep, encodeCommand, type ResetRequest, timeStepsVersion } from '@lic/core/internal';
 import { type Consensus, errorCode, type Timer } from '@lic/interfaces';
 import { areSeatsHeld } from '../clock/held-seats.ts';
 import { ServedTime } from '../clock/served-time.ts';
@@ -202,7 +202,7 @@ export class TimeKeeper {
     );
   }
 
-  async #reset(toMs: number, fields: { readonly isUndo?: true; readonly isHosted?: true }): Promise<LedgerResult> {
+  async #reset(toMs: number, fields: Omit<ResetRequest, 'toMs'>): Promise<LedgerResult> {
     const { clock, consensus } = this.#parts;
     const at = clock.stampMs();
     // The readers of the usage record go back from the reset through the time that really passed.

@@ -14,7 +14,13 @@ const goneMs = 10_000;
 const theirs: RivalPriority = { vendor: '', instance: 'other', serial: 1, rank: 3, servedMs: 0, isYielding: false };
 
 /** The server `ash`, which has been up for a while. It has a link to `birch`, and has lost that to `cedar`. */
-async function setUp({ failures = 0, ledgerVersion = ledgerVersions.current as number } = {}) {
+async function setUp({
+  failures = 0,
+  ledgerVersion = ledgerVersions.current,
+}: {
+  failures?: number;
+  ledgerVersion?: number;
+} = {}) {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('ash');
   const settings = { leaseMs: 60_000, drift: 0.01, marginMs: 1_000 };

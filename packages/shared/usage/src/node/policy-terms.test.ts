@@ -119,7 +119,7 @@ describe('costs', () => {
     const { reader, files } = await reportsOf(story.deny(hourOf('2026-10-30T12:00'), 'cem', 'other'));
     await reader.prepare({});
     for (const file of files.slice(0, 2)) await rm(file);
-    expect((await reader.summary({ ...november, nowMs } as SummaryQuery)).costs?.cents).toBe(30_000);
+    expect((await reader.summary({ ...november, nowMs })).costs?.cents).toBe(30_000);
   });
 });
 
