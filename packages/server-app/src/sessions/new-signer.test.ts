@@ -86,13 +86,17 @@ it('serves other clients while a grant is being taken back', async () => {
   expect(await ann.checkin(await ann.hold({ feature: 'viewer' }))).toMatchObject({ t: 'done' });
 });
 
-it('does not withhold resumes forever if the revocation fails', async () => {
+it('repeats a revocation that has failed, and withholds the grant meanwhile', async () => {
   const { triad, ann, grant, second } = await afterReload('second');
   second.link.cut();
-  triad.log.fail('revoke');
+  const stopFailing = triad.log.fail('revoke');
   await ann.checkin(grant);
   await triad.pass();
-  expect(await second.resume(await triad.connect())).toMatchObject({ t: 'resumed' });
+  const sent = second.sendResume(await triad.connect());
+  expect(await sent.wait()).toMatchObject(outdated);
+  stopFailing();
+  await triad.pass(1_000);
+  expect(await second.repeat(sent).wait()).toMatchObject({ t: 'resumed', grants: [{ state: 'ending' }] });
 });
 
 it('names the active license in each answer that gives seats or units', async () => {

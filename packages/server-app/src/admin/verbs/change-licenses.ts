@@ -5,7 +5,6 @@ import { movedSeatsVersion, refusalError } from '@lic/core/internal';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
-import { inheritedDrain } from '../../cluster/license/inherited-drain.ts';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
 import { previewReload } from '../../cluster/license/reload-preview.ts';
@@ -14,6 +13,7 @@ import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { policyEffects } from '../policy/policy-effects.ts';
+import { inheritedDrain } from './inherited-drain.ts';
 import type { OutcomeOf, VerbContext } from './verbs.ts';
 
 const checkSchema = z.object({ license: z.string() });
