@@ -30,8 +30,9 @@ it.each(['start', 'agreed', 'accepted'])('a step of the kind %s makes no file ol
   expect([806, 811, 816].map((today) => oldOf(files, today))).toEqual([0, 1, 3]);
 });
 
-it('steps add up, but outages delay deletion only by the longest', () => {
+it('steps add up, but short outages delay deletion only by the longest', () => {
   expect(oldOf([0, step(0, 30), step(30, 60)], 60)).toBe(0);
+  expect(oldOf([0, step(0, 30, 'start'), step(30, 60, 'start')], 60)).toBe(0);
   const weekends = [0, step(1, 4, 'start'), step(5, 8, 'start'), step(9, 12, 'start')];
   expect([13, 14].map((today) => oldOf(weekends, today))).toEqual([0, 1]);
 });

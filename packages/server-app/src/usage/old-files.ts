@@ -5,6 +5,9 @@ import { dayMs } from '@lic/interfaces/internal';
 /** The first record of a file, by the file's name. A step into another day begins a file, and so does a reset. */
 export type FirstRecords = ReadonlyMap<string, UsageLine | undefined>;
 
+/** A long weekend. */
+const shortOutageMsMax = 4 * dayMs;
+
 export interface Retention {
   readonly nowMs: number;
   readonly keepDays: number;
@@ -15,8 +18,8 @@ export interface Retention {
  * The files of a usage record that are older than `keepDays`, oldest first. The newest file is never among them,
  * since the record continues it. Nor is one that follows a file that stays, since a record with a gap does not verify.
  *
- * A step of license time may be wrong, so it does not make files older. Of the outages, which look like steps, only the
- * longest is discounted, or else a server that is off each night would keep its files several times as long.
+ * A step of license time may be wrong, so it does not make files older. Of the short outages, which look like
+ * steps, only the longest is discounted, or else a server that is off each night would keep its files several times as long.
  */
 export function oldUsageFiles(
   names: readonly string[],
@@ -38,7 +41,7 @@ export function oldUsageFiles(
     if (record?.kind === 'timeReset') later.undoneFrom = Math.min(later.undoneFrom, record.step);
     if (record?.kind !== 'clock' || first >= later.undoneFrom) continue;
     const gapMs = Math.max(0, Date.parse(record.at) - Date.parse(record.from) - record.ranMs || 0);
-    if (record.step === 'agreed' || record.step === 'accepted') later.stepsMs += gapMs;
+    if (record.step === 'agreed' || record.step === 'accepted' || gapMs > shortOutageMsMax) later.stepsMs += gapMs;
     else later.outageMs = Math.max(later.outageMs, gapMs);
   }
   return [];

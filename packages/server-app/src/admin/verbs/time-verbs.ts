@@ -117,6 +117,7 @@ function consequencesOf({ toMs, borrows }: TimeResetPreview, agreedMs: number): 
     'Features that have expired by mistake become valid again. Grants that have ended stay ended.',
     borrows > 0 && `Borrows that the wrong time ended early count again: ${borrows}.`,
     'Used units, early returns and changes of named seats are not given back.',
+    'Use from the wrong time moves to its real time. Repeat any `lic statement` that you have made since the step.',
     'The reset is recorded as an incident, which the vendor sees in the next statement.',
   ].filter((text) => text !== false);
 }
