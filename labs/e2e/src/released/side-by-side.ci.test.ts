@@ -1,5 +1,8 @@
+import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ledgerVersions } from '@lic/core/internal';
+import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
@@ -17,7 +20,14 @@ const play = async (client: Version, servers: Version, scheme: Scheme): Promise<
   const drain = masked.stdout.split('\n').find((line) => line.includes('"verb":"drain"'));
   expect(drain, 'a masked action has nothing of its request').not.toMatch('primary');
   const file = join(triad.directory, 'triad.backup');
-  expect(await runLic(['backup', file, '--dir', triad.triadPath], {}, '', client.lic)).toMatchObject({ code: 0 });
+  const backup = await runLic(['backup', file, '--dir', triad.triadPath], {}, '', client.lic);
+  // A backup has the whole ledger, so a command that can't read the active version must say so.
+  if (servers === today && previousRelease.ledgerVersion < ledgerVersions.current) {
+    expect(backup).toMatchObject({ code: 1, stderr: expect.stringContaining('Upgrade lic on that machine') });
+    expect(existsSync(file)).toBe(false);
+    return;
+  }
+  expect(backup).toMatchObject({ code: 0 });
   expect(await runLic(['restore', file, '--check'])).toMatchObject({ code: 0 });
 };
 
