@@ -155,7 +155,9 @@ describe.skipIf(missing !== '')(`without an algorithm${missing && ` (${missing})
     writeFileSync(home.at('trial.lic'), await trialBy(vendor.privateKeyPem));
     mkdirSync(home.at('keys'));
     const identity = readFileSync(inTriad('primary/identity.key'), 'utf8');
-    const config = triad.servers[0]!.config;
+    // The running server has locked its own data directory.
+    const config = inTriad('primary/second.yaml');
+    writeFileSync(config, readFileSync(triad.servers[0]!.config, 'utf8').replace(/^data: .*/m, 'data: second'));
 
     for (const args of [
       ['inspect', home.at('trial.lic'), '--key', vendor.publicKey],
