@@ -157,7 +157,8 @@ describe.skipIf(missing !== '')(`without an algorithm${missing && ` (${missing})
     const identity = readFileSync(inTriad('primary/identity.key'), 'utf8');
     // The running server has locked its own data directory.
     const config = inTriad('primary/second.yaml');
-    writeFileSync(config, readFileSync(triad.servers[0]!.config, 'utf8').replace(/^data: .*/m, 'data: second'));
+    const keys = JSON.parse(readFileSync(triad.servers[0]!.config, 'utf8')) as object;
+    writeFileSync(config, JSON.stringify({ ...keys, data: home.at('data') }));
 
     for (const args of [
       ['inspect', home.at('trial.lic'), '--key', vendor.publicKey],
