@@ -1,3 +1,4 @@
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
 import { Site } from './site.ts';
@@ -8,7 +9,8 @@ it.skipIf(needsChromium !== '')(`says who holds the upgrade, and how far a rollb
   await using tab = await site.open(site.urlOf(1));
   await tab.signIn(await site.addAdministrator('olga', 'admin'));
   await tab.page.getByRole('link', { name: 'Servers', exact: true }).click();
-  const text = 'The upgrade is held by primary, secondary-1, secondary-2. The oldest release to roll back to is 1.1.0.';
+  // A new triad starts at the newest ledger version despite the hold.
+  const text = `The upgrade is held by primary, secondary-1, secondary-2. The oldest release to roll back to is ${oldestReleaseFor(ledgerVersions.current)}.`;
   await tab.page.getByText(text).waitFor();
   expect(await tab.flaws()).toEqual([]);
 });

@@ -44,7 +44,7 @@ describe('lic restore', () => {
   it('warns that the upgrade becomes final if the configuration lacks the hold', async () => {
     await using site = await lostServer({});
     const stdout = expect.stringMatching(
-      /has ledger version 14\. Unless a server has `holdUpgrade`.* older than 1\.1\.0\./,
+      /has ledger version 14\. Unless a server has `holdUpgrade`.* older than 2\.0\.0\./,
     );
     expect(await site.restore()).toMatchObject({ code: 2, stdout });
   });

@@ -177,7 +177,7 @@ describe('the status of a held upgrade', () => {
     const report = await cluster.status(cluster.server(2));
     expect(report).toMatchObject({ degraded: false, ledgerVersion: 14, oldestRelease: '1.1.0' });
     expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, undefined, true]);
-    const text = expect.stringMatching(/from ledger version 14 to 15 is on hold.* rolled back to lic 1\.1\.0/);
+    const text = expect.stringMatching(/from ledger version 14 to 16 is on hold.* rolled back to lic 1\.1\.0/);
     expect(report.noticeDetails).toMatchObject([{ id: 'UPGRADE_HELD', severity: 'info', text }]);
     expect(report.notices).toEqual([text]);
   });
