@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type Client, createClient, type Grant } from '@lic/client';
 import type { GrantView } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
+import { clockRules } from '@lic/server-app/internal';
 import type { MemoryNetwork, VirtualWorld } from '@lic/testkit';
 import type { UsageChecks } from '../checks/usage-checks.ts';
 import { Violation } from '../checks/violation.ts';
@@ -51,7 +52,7 @@ export async function recover(parts: RecoveryParts): Promise<void> {
     servers.some((server) => server.state === 'in-control' && server.server.inspect().ledger.summary().isOpen),
   );
   await need(parts, "the operator's questions answered", () => operator.isIdle);
-  await resetTime(parts);
+  await settleTime(parts);
   await liftPolicy(parts);
   let closed = 0;
   for (const product of products) void product.stop().then(() => closed++);
@@ -92,15 +93,23 @@ async function returnAll(parts: RecoveryParts): Promise<void> {
     throw new Violation('I5', `${left.id} of ${left.feature} is borrowed by ${left.host}, which knows nothing of it`);
 }
 
-/** A wrong clock never ends a license permanently (I7): a reset must bring license time back to the clocks. */
-async function resetTime(parts: RecoveryParts): Promise<void> {
-  let isReset = false;
+/**
+ * A reset must bring license time back to the clocks (I7). A step that is left, or still to come, is made final, since no borrow would end
+ * for ten minutes.
+ */
+async function settleTime(parts: RecoveryParts): Promise<void> {
+  const isUnsettled = ({ server, runtime }: ClusterServer): boolean => {
+    const { licenseTimeMs, timeSteps } = server.inspect().ledger.summary();
+    return timeSteps.provisional !== null || runtime.now() - licenseTimeMs > clockRules.stepMsMin;
+  };
+  const needsAccept = (): boolean => parts.servers.some((server) => server.isUp && isUnsettled(server));
+  let isSettled = false;
   void parts.operator
-    .resetTime(() => aheadMs(parts) > aheadMsMax)
+    .settleTime(() => aheadMs(parts) > aheadMsMax, needsAccept)
     .then(() => {
-      isReset = true;
+      isSettled = true;
     });
-  await need(parts, 'license time at the clocks', () => isReset);
+  await need(parts, 'license time at the clocks', () => isSettled);
 }
 
 async function liftPolicy(parts: RecoveryParts): Promise<void> {

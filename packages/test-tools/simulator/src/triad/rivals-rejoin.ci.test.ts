@@ -66,7 +66,7 @@ async function previewOf(cluster: Cluster, rank: number, other: number) {
 
 describe('the old servers rejoin the recovered one', () => {
   it('one at a time, and each keeps its log and usage files', async () => {
-    const cluster = await recoveredOnThird();
+    const cluster = await recoveredOnThird({}, 'nothing');
     for (const rank of [1, 2]) {
       const server = cluster.server(rank);
       await start(cluster, server);
@@ -147,12 +147,17 @@ it.each([
 
 describe('a server that has set its data aside never returns to its former instance', () => {
   it('wherever it crashes, although it reaches only that instance', async () => {
-    const cluster = await recoveredOnThird();
+    const cluster = await recoveredOnThird({}, 'nothing');
     const [first, third] = [cluster.server(1), cluster.server(3)];
     await start(cluster, cluster.server(2));
     const [former, chosen] = [await instanceOf(cluster, 2), await instanceOf(cluster, 3)];
-    const stale = first.disk.clone();
     const fileNames = [...(await usageFilesOf(first)).keys()];
+    // A server syncs its usage files only before a snapshot.
+    for (const name of fileNames) {
+      const file = await first.disk.fileSystem().open(`${usageDirectory}/${name}`, 'update');
+      await file.sync().finally(() => file.close());
+    }
+    const stale = first.disk.clone();
     const outcomes = new Set<unknown>();
     for (let afterMs = 100; !outcomes.has('finished'); afterMs += 1) {
       first.disk.rollback(stale);

@@ -4,6 +4,7 @@ import { ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@li
 import { createLedger } from '@lic/core/internal';
 import type { Notice } from '@lic/protocol';
 import { restoreDataFolder } from '@lic/server-app/internal';
+import type { CrashLoss } from '@lic/testkit';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { keyPair, vendor } from '../cluster/cluster-license.ts';
@@ -107,10 +108,13 @@ export function isolateAll(cluster: Cluster): void {
 }
 
 /** A triad whose third server was recovered while the two others were down. They are still down. */
-export async function recoveredOnThird(options: ClusterOptions = {}): Promise<Cluster> {
+export async function recoveredOnThird(
+  options: ClusterOptions = {},
+  lose: CrashLoss = 'all-unsynced',
+): Promise<Cluster> {
   const cluster = await Cluster.start({ ...twoSeats, ...options });
   await cluster.run(500);
-  for (const rank of [1, 2]) cluster.server(rank).kill();
+  for (const rank of [1, 2]) cluster.server(rank).kill({ lose });
   await cluster.run(3_000);
   await recover(cluster, cluster.server(3));
   await cluster.run(openingMs);

@@ -91,9 +91,10 @@ export class Operator {
     return this.#repeat({ verb: 'policyApply', text: noPolicy }, 'no policy', hasRules);
   }
 
-  /** Resets license time until `isAhead` returns false. */
-  resetTime(isAhead: () => boolean): Promise<void> {
-    return this.#repeat({ verb: 'timeReset', yes: true }, 'a reset', isAhead);
+  /** Resets license time until `isAhead` returns false, and then accepts it until `needsAccept` does. */
+  async settleTime(isAhead: () => boolean, needsAccept: () => boolean): Promise<void> {
+    await this.#repeat({ verb: 'timeReset', yes: true }, 'a reset', isAhead);
+    await this.#repeat({ verb: 'timeAccept' }, 'an acceptance', needsAccept);
   }
 
   /** Sends a request to one server after the other. */
