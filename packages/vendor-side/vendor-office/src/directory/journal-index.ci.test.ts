@@ -118,7 +118,10 @@ it('is right if its table is cut, deleted or not writable', async () => {
 it("sees two changes within one tick of the file system's clock", async () => {
   await using sample = await SampleOffice.make();
   const frozen = fileSystem.statSync(sample.directory.path);
-  vi.spyOn(fileSystem, 'statSync').mockReturnValue(frozen);
+  const { statSync } = fileSystem;
+  vi.spyOn(fileSystem, 'statSync').mockImplementation((path, options) =>
+    String(path).endsWith('lock') ? statSync(path, options) : frozen,
+  );
   applySpies();
   await sell(sample, 'acme');
   expect(await owners(sample)).toEqual(['acme', '', '']);
