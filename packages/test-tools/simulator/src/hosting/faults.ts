@@ -34,8 +34,6 @@ interface Backup {
   readonly atMs: number;
 }
 
-/** A server signs its usage record ten minutes after the first unsigned line. */
-const signedAfterMs = 630_000;
 /** The time for an alarm, of which most is for a call of the database that hangs. */
 const alarmMsMax = 20_000;
 /** The time from a process's death until the seats of clients that died with it are free. */
@@ -130,8 +128,6 @@ async function deposePrimary(scene: Scene): Promise<void> {
   const { cluster, machine } = scene;
   const { balancers, database, machines, office } = cluster;
   const forMs = durationOf(scene);
-  // A write would show a server that it is deposed. A steady customer's last one is the signature of its usage record.
-  if (forMs >= holdMs) await cluster.pass(signedAfterMs);
   database.deposePrimary([machine.runtime], forMs);
   balancers.separate('west', [machine]);
   balancers.separate(

@@ -20,7 +20,8 @@ describe('the search on hosting processes that share a database', () => {
 
   it.for([
     { plantedFault: 'writeIgnoresToken', fault: 'spread', rule: 'oneWriter' },
-    { plantedFault: 'confirmIsRead', fault: 'deposePrimary', rule: 'count' },
+    // No seat is doubled: a server logs that it runs more often than a hosted lease ends, and that write would fail.
+    { plantedFault: 'confirmIsRead', fault: 'deposePrimary', rule: 'alarm' },
   ] as const)('finds the planted fault $plantedFault by the rule $rule', async ({ plantedFault, fault, rule }) => {
     const broken = new Set<string>();
     for (let seed = 1; seed <= 40 && !broken.has(rule); seed++) {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { parseSchedule } from '../simulation/schedule.ts';
 import { runSchedule } from './seeds.ts';
 
-// The first 13 s of seed 1723961664, in a file so that changes of the generators don't change the scenario.
+// In a file, so that changes of the generators don't change the scenario. The exchange needs a moment without a write.
 const schedule = parseSchedule(readFileSync(new URL('replaced-leader.json', import.meta.url), 'utf8'));
 
 it('accepts that a lease of one second expires when a replacement kills the leader', async () => {
