@@ -249,6 +249,7 @@ export const importOrder = {
   ],
   'packages/shared/usage/src': [
     'records',
+    'time',
     'tracking',
     'figures',
     ['summary', 'csv'],
@@ -281,7 +282,8 @@ export const importOrder = {
     'policy',
     ['access', 'audit', 'backup', 'directory'],
     'verbs',
-    ['queries', 'recovery', 'sign-in'],
+    ['recovery', 'sign-in'],
+    'queries',
   ],
   'packages/server-app/src/lifecycle': [['log-backend', 'routing'], 'composition'],
 };

@@ -4,7 +4,7 @@ import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
 import type { Query } from '@lic/protocol';
 import type { Caller } from '@lic/protocol/api';
 import { queryLimits } from '@lic/protocol/internal';
-import { spellingsOf } from './same-user.ts';
+import { spellingsOf } from '../verbs/same-user.ts';
 
 /** Rows that are looked at in one step, which takes well below a millisecond. */
 export const rowsPerStep = 128;

@@ -3,7 +3,7 @@ import { type DirectoryViews, foldCase, hasPermission, hasWildcard } from '@lic/
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/internal/api';
 import { activeMembers } from '../directory/group-update.ts';
-import { spellingsOf, userKeyIn } from './same-user.ts';
+import { spellingsOf, userKeyIn } from '../verbs/same-user.ts';
 import { mapInSteps, type Reader, rowsPerStep, search } from './search.ts';
 import { queueEntries } from './seat-pages.ts';
 

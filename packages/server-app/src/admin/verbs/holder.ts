@@ -1,6 +1,6 @@
 import type { GrantView, Ledger } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
-import { spellingsOf } from '../queries/same-user.ts';
+import { spellingsOf } from './same-user.ts';
 
 /** A user, host or session that holds grants. */
 export type Holder = Extract<AdminRequest, { verb: 'remove' }>['holder'];

@@ -1,6 +1,6 @@
 import type { NamedSeatView } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { spellingsOf } from '../queries/same-user.ts';
+import { spellingsOf } from './same-user.ts';
 import type { Verb } from './verbs.ts';
 
 /** Named seats that one answer lists. */

@@ -1,6 +1,5 @@
-import type { Ledger, LedgerResult } from '@lic/core';
+import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
 import { decodeCommand } from '@lic/core/internal';
-import type { Unstamped } from '../replica/propose.ts';
 
 /**
  * A leader that lets so much license time pass in the log without a decision did not know that the signer is new, and
@@ -9,7 +8,11 @@ import type { Unstamped } from '../replica/propose.ts';
 const decidedWithinMs = 10_000;
 
 /** The leader's decision that a grant stays: a revocation of nothing, which every ledger version ignores. */
-export const keepingCommand = (grant: string): Unstamped => ({ kind: 'revoke', grants: [], reason: grant });
+export const keepingCommand = (grant: string): Omit<Extract<LedgerCommand, { kind: 'revoke' }>, 'at'> => ({
+  kind: 'revoke',
+  grants: [],
+  reason: grant,
+});
 
 /**
  * The grants that queue entries got by sharing a seat while the license's signer was new, until the log has the leader's

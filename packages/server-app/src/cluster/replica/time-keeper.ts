@@ -1,12 +1,18 @@
-import type { LedgerCommand, LedgerResult } from '@lic/core';
+import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
 import { type ClockStep, encodeCommand, type ResetRequest, timeStepsVersion } from '@lic/core/internal';
-import { type Consensus, errorCode, type Timer } from '@lic/interfaces';
+import { type Consensus, errorCode, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { areSeatsHeld } from '../clock/held-seats.ts';
 import { ServedTime } from '../clock/served-time.ts';
 import { divergence, type TimeMark } from '../clock/time-marks.ts';
-import type { ServerContext } from './context.ts';
+import type { TriadClock } from '../clock/triad-clock.ts';
+import type { ServerStatus } from './server-status.ts';
 
-interface TimeKeeperParts extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'status'> {
+interface TimeKeeperParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly ledger: Ledger;
+  readonly clock: TriadClock;
+  readonly status: ServerStatus;
   readonly consensus: Pick<Consensus<LedgerResult>, 'propose'>;
   /** A monotonic clock that stops while the process is frozen. */
   readonly runningMs: () => number;

@@ -1,6 +1,5 @@
 import type { SeededRandom } from '@lic/testkit';
-import { episodeFaults } from '../faults/fault-kinds.ts';
-import type { ScheduledAction, ScheduledFault } from './schedule.ts';
+import { type ActionKind, episodeFaults, type FaultKind } from '../faults/fault-kinds.ts';
 
 /** Share of the seeds with episodes, and the number of their first fault and action. */
 const share = 0.5;
@@ -10,6 +9,15 @@ const pauseMsMax = 8_000;
 const lasts = { minMs: 500, maxMs: 7_000 };
 /** The servers notice a step of their clocks within this time, ms. */
 const noticedMs = 1_500;
+
+interface Scheduled<Kind> {
+  readonly id: number;
+  readonly atMs: number;
+  readonly kind: Kind;
+  readonly server: 'in-control';
+}
+type ScheduledFault = Scheduled<FaultKind> & { readonly lastsMs: number };
+type ScheduledAction = Scheduled<ActionKind>;
 
 interface ClockEpisodes {
   readonly faults: readonly ScheduledFault[];
