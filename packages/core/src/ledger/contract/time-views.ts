@@ -11,7 +11,7 @@ export interface TimeStepsView {
   readonly resets: number;
   /** The earliest time to which a reset may go. Null if there is no step to undo. */
   readonly resetFloorMs: number | null;
-  /** The steps that the leader may still undo by itself, taken together. */
+  /** The steps that the leader may still undo automatically, taken together. */
   readonly provisional: {
     /** License time before the first of them. */
     readonly fromMs: number;

@@ -5,7 +5,8 @@ import { planReset, type ResetRequest } from '../terms/reset-plan.ts';
 
 export function viewTimeSteps({ steps, timeMs }: LedgerState): TimeStepsView {
   const { floorMs } = steps;
-  const [first, last] = [steps.provisional.at(0), steps.provisional.at(-1)];
+  const first = steps.provisional.at(0);
+  const last = steps.provisional.at(-1);
   return {
     resets: steps.resets,
     resetFloorMs: floorMs < timeMs ? floorMs : null,

@@ -21,8 +21,10 @@ export class LedgerKeys {
       // The share of a named user's seat is named by its first use, which may be a borrow.
       if (event.kind === 'borrowed' && 'borrow' in command) this.#borrows.add(command.borrow);
     }
+    const named = 'borrow' in command ? [command.borrow] : [];
     // A reset gives borrows new ids.
-    for (const id of command.kind === 'resetTime' ? this.#borrows : 'borrow' in command ? [command.borrow] : []) {
+    const affected = command.kind === 'resetTime' ? this.#borrows : named;
+    for (const id of affected) {
       const borrow = this.#borrows.has(id) ? ledger.borrow(id) : undefined;
       if (borrow !== undefined) this.#add(borrow.id.replace('b', 'g'), keyOf(id, 0));
     }

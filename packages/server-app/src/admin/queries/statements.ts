@@ -36,7 +36,8 @@ export class Statements {
     const nowMs = await this.#catchUp();
     const { instance } = peers;
     const { records: record, hash } = ledger.usage();
-    const [{ licenseHash, timeSteps }, licenseTexts] = [ledger.summary(), ledger.licenseTexts()];
+    const { licenseHash, timeSteps } = ledger.summary();
+    const licenseTexts = ledger.licenseTexts();
     const held = ledger.pools().filter(({ inUse, metered }) => inUse > 0 && !metered);
     const reader = await this.#reader();
     if (reader.statement === undefined || instance === null || licenseHash === null)

@@ -131,7 +131,8 @@ export function settle(holding: Holding, atMs: number): void {
 function noteIfLong({ record, gauge, shortages, user: holder }: Holding): void {
   if (record.kind === 'lingering' || 'booked' in record) return;
   const { grant, user, kind, at, lostAtMs = 0 } = record;
-  const [sinceMs, isBorrow] = [Date.parse(at), kind === 'borrowed'];
+  const sinceMs = Date.parse(at);
+  const isBorrow = kind === 'borrowed';
   const blocked = gauge.pool.shortages.ofOthers(holder, shortages, { sinceMs, isBorrow, lostAtMs });
   if (blocked !== undefined) gauge.totals?.noteLongHold({ grant, user, isBorrow, sinceMs, ...blocked });
 }
