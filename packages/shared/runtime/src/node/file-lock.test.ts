@@ -14,8 +14,31 @@ import {
 } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { pathToFileURL } from 'node:url';
+import { build } from 'tsup';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { isFileLocked, lockHolder, tryLockFile } from './file-lock.ts';
+
+/** The module as code for other processes, since Node 20 runs no TypeScript. */
+let moduleUrl: string;
+
+beforeAll(async () => {
+  const outDir = mkdtempSync(join(tmpdir(), 'lic-lock-'));
+  await build({
+    entry: [join(import.meta.dirname, 'file-lock.ts')],
+    outDir,
+    outExtension: () => ({ js: '.mjs' }),
+    format: 'esm',
+    noExternal: [/^@lic/],
+    config: false,
+    silent: true,
+    esbuildOptions: (options) => {
+      options.conditions = ['@lic/source'];
+    },
+  });
+  moduleUrl = JSON.stringify(pathToFileURL(join(outDir, 'file-lock.mjs')));
+  return () => rmSync(outDir, { recursive: true });
+});
 
 function newPath(): string {
   const directory = mkdtempSync(join(tmpdir(), 'lic-lock-'));
@@ -26,13 +49,13 @@ function newPath(): string {
 /** Starts a process that tries the lock, and keeps it. `before` and `after` are code. */
 async function contender(path: string, { before = '', after = '' } = {}) {
   const code = `import { spawn } from 'node:child_process';
-    import { tryLockFile } from ${JSON.stringify(new URL('file-lock.ts', import.meta.url))};
+    import { tryLockFile } from ${moduleUrl};
     ${before};
     const isLocked = tryLockFile(${JSON.stringify(path)}) !== undefined;
     ${after};
     process.stdout.write(String(isLocked));
     process.stdin.resume();`;
-  const child = spawn(process.execPath, ['--conditions=@lic/source', '--input-type=module', '--eval', code], {
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', code], {
     stdio: ['pipe', 'pipe', 'inherit', 'pipe'],
   });
   const exited = once(child, 'exit');
@@ -83,11 +106,11 @@ describe.skipIf(process.platform === 'win32')('on Unix (needs Unix)', () => {
       import { syncBuiltinESMExports } from 'node:module';
       import { constants } from 'node:os';
       Object.defineProperty(process, 'platform', { value: 'darwin' });
-      const { tryLockFile } = await import(${JSON.stringify(new URL('file-lock.ts', import.meta.url))});
+      const { tryLockFile } = await import(${moduleUrl});
       fs.openSync = () => { throw Object.assign(new Error(), { code: 'UNKNOWN', errno: -constants.errno.${code} }); };
       syncBuiltinESMExports();
       try { tryLockFile(${JSON.stringify(newPath())}); } catch (error) { process.stdout.write(error.code); }`;
-    const args = ['--conditions=@lic/source', '--input-type=module', '--eval', script];
+    const args = ['--input-type=module', '--eval', script];
     expect(execFileSync(process.execPath, args, { encoding: 'utf8' })).toBe('LOCK_UNAVAILABLE');
   });
 
