@@ -51,8 +51,9 @@ const siteLossPaths = [
   'excused: a lease extension that the survivor lacks',
 ] as const;
 
-/** Exceptions that 300 fresh seeds may miss. */
+/** Paths that 300 fresh seeds may miss. */
 type RarestPath =
+  | 'a misdated borrow is returned'
   | 'excused: a repeat that the other instance has denied'
   | 'excused: a seat lost while a link is down'
   | 'excused: a session that both instances have'

@@ -259,6 +259,7 @@ class SiteLossRun {
     this.trace.add('healed', 'nothing goes wrong any more');
     cluster.network.heal();
     await cluster.during(this.#users.stop());
+    await cluster.during(this.#users.returnMisdated());
     await this.#acceptTime();
     await expectAllSeats({ cluster, instance, auditor: new Users(this.#usersParts) }, await this.#patienceMs());
     await expectOneState(cluster, instance);

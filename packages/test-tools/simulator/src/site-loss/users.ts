@@ -1,5 +1,6 @@
-import { type CheckoutOptions, type Client, type Grant, isDenialError } from '@lic/client';
+import { type BorrowStore, type CheckoutOptions, type Client, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -29,6 +30,8 @@ export class Users {
   readonly #parts: UsersParts;
   readonly #runtime: VirtualRuntime;
   readonly #clients = new Map<string, Client>();
+  /** The borrows whose tokens have the date of servers with wrong clocks, by host. */
+  readonly #misdated = new Map<string, BorrowStore>();
   #isWorking = true;
 
   constructor(parts: UsersParts) {
@@ -46,6 +49,16 @@ export class Users {
   async stop(): Promise<void> {
     this.#isWorking = false;
     await Promise.all([...this.#clients.values()].map((client) => client.close()));
+  }
+
+  /** A misdated token can be used until its date, so its seat stays taken unless it is returned. */
+  async returnMisdated(): Promise<void> {
+    const { cluster, reached } = this.#parts;
+    for (const [host, store] of this.#misdated) {
+      await using client = cluster.client({ host });
+      await client.returnBorrow(store);
+      reached('a misdated borrow is returned');
+    }
   }
 
   /** Takes the seats of a name as they become free while `isTaking`, and keeps them all. */
@@ -117,7 +130,9 @@ export class Users {
     const client = this.#client(host);
     const untilMs = cluster.world.nowMs + borrowMs;
     try {
-      await client.borrow(name, { store: borrowStore(), for: borrowMs });
+      const store = borrowStore();
+      const { clockAheadMs = 0 } = await client.borrow(name, { store, for: borrowMs });
+      if (clockAheadMs < -hourMs) this.#misdated.set(host, store);
       trace.add(host, `borrowed ${name}`);
       // Only the ledger names the pool.
       const grants = cluster.leaders().flatMap((leader) => [...ledgerOf(leader).grants()]);

@@ -73,6 +73,7 @@ export class Meter {
   async #consume(client: Client, host: string, count: number): Promise<void> {
     const { cluster, trace, reached } = this.#stage;
     const sentMs = cluster.world.nowMs;
+    const instancesBefore = this.#runningInstances();
     try {
       await client.consume(feature, { count });
       trace.add(host, `consumed ${count}`);
@@ -81,10 +82,14 @@ export class Meter {
       this.#users.failed(host, feature, error);
       const isDenied = isDenialError(error);
       // The other instance may have logged the first attempt (guarantee M9 One instance grants).
-      const hasRivals = new Set(cluster.servers.filter(({ isUp }) => isUp).map(instanceOf)).size > 1;
+      const hasRivals = new Set([...instancesBefore, ...this.#runningInstances()]).size > 1;
       const isDeniedRepeat = isDenied && hasRivals && cluster.world.nowMs - sentMs >= repeatedAfterMs;
       if (isDeniedRepeat) reached('excused: a repeat that the other instance has denied');
       if (!isDenied || isDeniedRepeat) this.#unitsMax += count;
     }
+  }
+
+  #runningInstances(): readonly string[] {
+    return this.#stage.cluster.servers.filter(({ isUp }) => isUp).map(instanceOf);
   }
 }
