@@ -361,7 +361,8 @@ class PolicyReader {
   #price(name: string, node: Node | null, line: number): Price[] {
     const [feature, version, ...rest] = name.split(' ');
     const pairs = isMap(node) ? this.#pairs(node) : [];
-    const [[key = '', value = null] = [], ...others] = pairs.filter(([one]) => one !== 'from');
+    const [first, ...others] = pairs.filter(([one]) => one !== 'from');
+    const [key, value] = first ?? ['', null];
     const dated = pairs.find(([one]) => one === 'from');
     const from = dated && this.#day(dated[1], dated[2]);
     const per = priceKeys.get(key);

@@ -1,7 +1,8 @@
 import { LicError } from '@lic/interfaces';
 import { termsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { FrozenView } from '../state/frozen-view.ts';
-import { type LedgerState, streamGlobals } from '../state/ledger-state.ts';
+import { streamGlobals } from '../state/ledger-globals.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
 import { writeRecord } from '../state/record-fields.ts';
 import { firstKinds, kinds } from '../state/record-kinds.ts';
 import { ByteWriter } from './byte-writer.ts';

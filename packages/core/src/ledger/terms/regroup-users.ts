@@ -115,7 +115,7 @@ function mergeNamedSeats(state: LedgerState, pool: Pool, held: readonly Held[]):
     const [kept, ...others] = own.sort((a, b) => Number(a.isFree) - Number(b.isFree));
     const key = namedKey(pool, user);
     const serials = new Set(uses.get(user)?.flatMap(({ share }) => (share?.key === key ? share.serial : [])));
-    const [, ...furtherShares] = [...serials].sort((a, b) => a - b);
+    const furtherShares = [...serials].sort((a, b) => a - b).slice(1);
     for (const [at, seat] of others.entries()) makeSpare(state, seat, kept!, furtherShares[at]);
   }
 }

@@ -1,16 +1,16 @@
 import type { LogEntry } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import type { LoadedCustomer, Operation } from './shared-store.ts';
+import type { Operation } from './shared-store.ts';
 import { TenureLog } from './tenure-log.ts';
-import type { TenureWriter } from './tenure-writer.ts';
 
 const entry = (index: number): LogEntry => ({ index, term: 1, kind: 'command', data: Buffer.from(`command ${index}`) });
 
 it('saves the entries after a gap before it removes them', async () => {
   const written: Operation[] = [];
-  const writer = { write: async (operation: Operation) => void written.push(operation) } as unknown as TenureWriter;
+  const mark = { label: 'acme', term: 1, token: 'token', lastIndex: 3 };
+  const writer = { mark, write: async (operation: Operation) => void written.push(operation) };
   const contents = { snapshot: undefined, entries: [entry(1), entry(3)] };
-  const loaded = { contents, lastIndex: 3 } as unknown as LoadedCustomer;
+  const loaded = { ...mark, contents, record: undefined, documents: new Map(), files: new Map() };
   const { keptAt } = await new TenureLog(writer, loaded, async () => loaded).salvage(async () => [entry(2).data]);
   expect(keptAt).toContain('log.damaged-');
   expect(written).toMatchObject([

@@ -14,18 +14,19 @@ import {
 import type { LoadedCustomer } from './shared-store.ts';
 import type { TenureWriter } from './tenure-writer.ts';
 
+type Writer = Pick<TenureWriter, 'mark' | 'write'>;
 type LoadedLog = Pick<LoadedCustomer, 'contents' | 'lastIndex'>;
 
 /** A customer's log in a shared store, for the process that has taken it. */
 export class TenureLog implements CustomerLog {
-  readonly #writer: TenureWriter;
+  readonly #writer: Writer;
   readonly #reload: () => Promise<LoadedLog>;
   #record: Uint8Array | undefined;
   /** What the takeover has read. It is dropped at its first use, so that an awake customer does not keep it in memory. */
   #loaded: LoadedLog | undefined;
   #isOpen = false;
 
-  constructor(writer: TenureWriter, loaded: LoadedCustomer, reload: () => Promise<LoadedLog>) {
+  constructor(writer: Writer, loaded: LoadedCustomer, reload: () => Promise<LoadedLog>) {
     this.#writer = writer;
     this.#reload = reload;
     this.#record = loaded.record;
