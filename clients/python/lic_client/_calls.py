@@ -32,6 +32,8 @@ WAIT_GRACE_S = 1
 OPENING_PAUSE_S_MIN = 1
 # How often a call is repeated because its answer could not be checked, as after two reloads in quick succession.
 REPEATS_MAX = 3
+# Only a client that already holds a grant with this number may keep it.
+NO_CHECKOUT_SEQ = 0
 # How many grants a checkout may get in all, if each is reclaimed before the program has it.
 GRANTS_MAX = 3
 # Multiplies the timeout while a server is slow to welcome, which is a sign of load (guarantee F4 Finding control).
@@ -265,6 +267,8 @@ class Calls:
             self.notice({**answer, "t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
             if grant["state"] == "ending":
                 self.end(grant["id"], grant.get("ending", {"reason": "revoked"}), is_over=False)
+            if grant["checkoutSeq"] == NO_CHECKOUT_SEQ and grant["id"] not in kept:
+                self.add(Call({"t": "checkin", "grant": grant["id"]}))
         for place in answer["queue"]:
             if place["checkoutSeq"] in self.queued:
                 self.queued[place["checkoutSeq"]].report_position(place.get("position"))

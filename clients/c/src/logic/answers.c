@@ -269,6 +269,12 @@ void answers_resumed(struct calls *calls, const struct json *answer) {
   for (struct holding *holding = calls->holdings->first; holding != NULL; holding = holding->next) {
     if (holding->is_live) resume_holding(calls, holding, answer);
   }
+  const struct json *grants = json_list(answer, "grants");
+  for (size_t i = 0; i < grants->count; i++) {
+    const struct json *grant = &grants->items[i];
+    // Such a grant answers no checkout.
+    if (json_number(grant, "checkoutSeq") == 0) calls_release_unheld(calls, json_text(grant, "id"));
+  }
   // A call that is repeated moves to the end of the list, so its successor is read first.
   for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {
     next = call->next;

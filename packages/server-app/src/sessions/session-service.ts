@@ -8,6 +8,7 @@ import { errorReply } from '../edge/clients/refusals.ts';
 import type { BorrowRequests } from './borrows/borrow-requests.ts';
 import type { ClientActivity } from './holds/client-activity.ts';
 import type { ReturnEstimate } from './holds/return-estimate.ts';
+import { handsOutClosedSeat, withoutClosedAnswers } from './replies/closed-seats.ts';
 import { replyMessage } from './replies/session-replies.ts';
 import { keyReuseOf } from './requests/reused-key.ts';
 import { isSeatRequest, itemsOf } from './requests/seat-request.ts';
@@ -172,7 +173,7 @@ export class SessionService {
       if (!shares.knows(session)) storm.reconnected();
       this.#bind(session, link, result.reply.epoch);
     }
-    this.#answer(link, replyMessage({ id, seq: 0 }, result.reply));
+    this.#answer(link, replyMessage({ id, seq: 0 }, withoutClosedAnswers(this.#parts.ledger, result.reply)));
   }
 
   /**
@@ -282,8 +283,13 @@ export class SessionService {
     return false;
   }
 
-  /** Has the client repeat a request whose reply is outdated. */
+  /** Has the client repeat a request whose reply is outdated, or comes too early. */
   #withholds(link: ClientLink, id: number, reply: LedgerReply): boolean {
+    if (handsOutClosedSeat(this.#parts.ledger, reply)) {
+      const what = 'The servers were recovered, and answer this request once its feature opens. Retry the request.';
+      link.send(errorReply('BUSY', what, { id, details: { reason: 'NOT_OPEN_YET' } }));
+      return true;
+    }
     if (!this.#components.events.isOutdated(reply)) return false;
     const what =
       'A checkout or queue entry in this session changed while the request was being processed. Retry the request.';

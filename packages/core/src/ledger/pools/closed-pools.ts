@@ -13,10 +13,14 @@ export function isAllClosed({ isYielding, isOpen, openingWait }: LedgerState): b
   return isYielding || (!isOpen && openingWait === undefined);
 }
 
+/** Whether the wait of this feature name is not over. */
+export function isWaitingToOpen({ isOpen, openingWait: wait }: LedgerState, name: string): boolean {
+  return wait === undefined ? !isOpen : wait.waitedMs < waitMsOf(wait, name);
+}
+
 /** Whether nothing is granted under this feature name. */
 export function isClosed(state: LedgerState, name: string): boolean {
-  const wait = state.openingWait;
-  return isAllClosed(state) || (wait !== undefined && wait.waitedMs < waitMsOf(wait, name));
+  return state.isYielding || isWaitingToOpen(state, name);
 }
 
 /** Whether a source's own suite or token pool is closed. A reload can add an open feature to such a pool. */

@@ -1,6 +1,6 @@
 import type { License } from '../../license/license.ts';
 import { frozenWaitVersion } from '../contract/ledger-versions.ts';
-import { waitMsOf } from '../pools/closed-pools.ts';
+import { isWaitingToOpen, waitMsOf } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { OpeningWait } from '../state/opening-wait.ts';
 import type { Feature } from '../state/records.ts';
@@ -18,6 +18,8 @@ export interface OpeningTimes {
 export interface OpeningViews {
   /** The running wait. Undefined if checkouts are open, and before ledger version 15. */
   openingWait(): OpeningWait | undefined;
+  /** Whether the committed wait of this feature, suite or token pool is not over. */
+  isWaitingToOpen(name: string): boolean;
   /** When the features open. Call it only while checkouts are closed. O(pools). */
   openingTimes(waitedMs: number): OpeningTimes;
   /** When the features would open after a recovery that is committed now. O(pools). */
@@ -33,6 +35,7 @@ export function openingViews(stateOf: () => LedgerState): OpeningViews {
   const running = (): OpeningWait => stateOf().openingWait ?? singleWait(stateOf());
   return {
     openingWait: () => stateOf().openingWait,
+    isWaitingToOpen: (name) => isWaitingToOpen(stateOf(), name),
     openingTimes: (waitedMs) => timesOf(stateOf(), { ...running(), waitedMs }),
     openingTimesAfterRecovery() {
       const state = stateOf();

@@ -12,6 +12,7 @@ import {
   start,
 } from './servers.ts';
 import {
+  allowAllBut,
   answer,
   call,
   checkout,
@@ -309,6 +310,25 @@ export const requestScenarios: readonly Scenario[] = [
     name: 'a queued checkout takes the grant that it got while it was disconnected',
     guarantees: ['Q3'],
     steps: [queued, resumes(2, [grant(1)]), start('leader2'), kill(1), result('a', 'OK', failoverMs), holds('a', true)],
+  },
+  {
+    name: 'a listed grant that answers no checkout is kept if it is held, and given back otherwise',
+    guarantees: ['I3'],
+    steps: [
+      holding(),
+      checkout('b', { ...solve, waitMs: 300_000 }),
+      expect({ t: 'checkout', seq: 2 }, { as: 'r2' }),
+      reply('r2', 'queued', { place: { ...place, ...solve, checkoutSeq: 2 } }),
+      wait(1_000),
+      resumes(2, [grant(1, { checkoutSeq: 0 }), grant(2, { ...solve, checkoutSeq: 0 })]),
+      start('leader2'),
+      kill(1),
+      expect({ t: 'checkin', server: 2, seq: 3, grant: 'g2' }, { withinMs: failoverMs, as: 'r3' }),
+      reply('r3', 'done', { epoch: 2 }),
+      expect({ t: 'checkout', server: 2, seq: 4, ...solve }),
+      allowAllBut(1_000, { t: 'result' }, { t: 'checkin' }),
+      holds('a', true),
+    ],
   },
   ...Object.entries({
     queued: reply('r2', 'queued', { place: { ...place, ...solve, checkoutSeq: 2 } }),

@@ -235,6 +235,8 @@ final class Calls {
     for (Grant grant : answer.grants()) {
       if (queued.containsKey(grant.checkoutSeq())) {
         granted(queued.remove(grant.checkoutSeq()), List.of(grant), issuer, now);
+      } else if (grant.answersNoCheckout()) {
+        giveBackUnheld(List.of(grant));
       }
     }
     endIfEnding(answer.grants());

@@ -20,6 +20,11 @@ public record Grant(
     boolean inGrace,
     boolean overdraft,
     Seat.End ending) {
+  /** Whether only a client that already holds this grant may keep it. */
+  public boolean answersNoCheckout() {
+    return checkoutSeq == 0;
+  }
+
   static Grant read(JsonObject json) {
     Seat.End ending =
         json.has("ending")
