@@ -1,8 +1,9 @@
 // A recovered log may have a seat whose answer never reached its client, and the lost servers may have given that seat
 // to somebody else. So no answer hands out a seat before its feature opens (guarantee M5 Recovery).
-import type { GrantView, Ledger, LedgerReply } from '@lic/core';
+import type { GrantView, LedgerReply } from '@lic/core';
+import type { OpeningViews } from '@lic/core/internal';
 
-type Waits = Pick<Ledger, 'isWaitingToOpen'>;
+type Waits = Pick<OpeningViews, 'isWaitingToOpen'>;
 
 /** Sequence numbers begin at 1. */
 const noCheckoutSeq = 0;

@@ -8,7 +8,8 @@ const entry = (index: number): LogEntry => ({ index, term: 1, kind: 'command', d
 it('saves the entries after a gap before it removes them', async () => {
   const written: Operation[] = [];
   const mark = { label: 'acme', term: 1, token: 'token', lastIndex: 3 };
-  const writer = { mark, write: async (operation: Operation) => void written.push(operation) };
+  const write = async (operation: Operation) => void written.push(operation);
+  const writer = { mark, write, confirm: async () => {} };
   const contents = { snapshot: undefined, entries: [entry(1), entry(3)] };
   const loaded = { ...mark, contents, record: undefined, documents: new Map(), files: new Map() };
   const { keptAt } = await new TenureLog(writer, loaded, async () => loaded).salvage(async () => [entry(2).data]);

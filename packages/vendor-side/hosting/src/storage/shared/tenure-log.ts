@@ -14,7 +14,7 @@ import {
 import type { LoadedCustomer } from './shared-store.ts';
 import type { TenureWriter } from './tenure-writer.ts';
 
-type Writer = Pick<TenureWriter, 'mark' | 'write'>;
+type Writer = Pick<TenureWriter, 'mark' | 'write' | 'confirm'>;
 type LoadedLog = Pick<LoadedCustomer, 'contents' | 'lastIndex'>;
 
 /** A customer's log in a shared store, for the process that has taken it. */
