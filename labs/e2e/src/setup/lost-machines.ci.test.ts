@@ -101,9 +101,10 @@ it('tells a single server that has moved and boots again, which keeps granting u
 }, async () => {
   const [first] = await setUp([1], [1], ready);
   await first?.stop('SIGINT');
-  const [moved] = await setUp([2], [2], withVendor);
+  const moved = start(...setupLine(2, [2]), '--yes');
+  await moved.line(withVendor);
   await accept();
-  await moved?.line(ready);
+  await moved.line(ready);
 
   // Nobody pulls by hand.
   const rebooted = await boot(1);
@@ -226,6 +227,12 @@ it.for([
     // The loss is named before the vendor decides.
     expect(first.lines.join()).toContain(hasBackup ? 'The backup is restored' : 'Without a backup, borrows');
     await accept();
+    if (!hasBackup) {
+      const last = others.pop();
+      await last?.line('rerun the command on this machine with --yes');
+      await last?.stop('SIGINT');
+      others.push(start(...setupLine(6, list), '--yes'));
+    }
     for (const one of [first, ...others]) await one.line(ready);
 
     const healthy = await untilStatus(5, /^In sync/);

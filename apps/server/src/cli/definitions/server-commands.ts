@@ -44,7 +44,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option(
       '-y, --yes',
-      'move hosted seats without prompting, or let three new machines begin without the data of your single server',
+      'move hosted seats without prompting, or let new machines begin without the data of your old servers',
     )
     .option(
       '--call-off',

@@ -49,7 +49,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [
         advice.isOldMachine
           ? "This machine does not have the single server's log, so its server has not been started."
-          : "The single server is not one of the three machines. This server waits until one of them has restored that server's data.",
+          : "No machine has the old servers' data, so this server waits until a backup has been restored.",
         `  - To keep borrows, used units, named seats, the policy, administrators and the usage record, rerun the command on ${advice.isOldMachine ? 'this' : 'one'} machine with --backup FILE.`,
         '  - To begin without them, press Ctrl-C and rerun the command on this machine with --yes.',
       ];

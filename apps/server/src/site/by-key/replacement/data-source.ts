@@ -1,11 +1,11 @@
-// Where the data of a new ledger comes from, and which machine makes sure that a growing site does not lose it.
+// Where the data of a new ledger comes from, and which machine makes sure that the site does not lose it.
 import { endpointOf } from '@lic/core/internal';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import type { DataSource } from './install-steps.ts';
 import { keysOf, ledgerStart } from './lineage.ts';
 
 /** The single server that the last file replaces, if it does. */
-function replacedSingle(acceptance: Acceptance): Member | undefined {
+export function replacedSingle(acceptance: Acceptance): Member | undefined {
   const [single, ...others] = acceptance.earlier.at(-1) ?? [];
   const isNewLedger = ledgerStart(acceptance) === acceptance.earlier.length;
   return isNewLedger && others.length === 0 ? single : undefined;
@@ -39,10 +39,9 @@ export function restoringOrder(acceptance: Acceptance): readonly Member[] {
 }
 
 /**
- * Whether this machine keeps a growing site from forming an empty triad, which needs all three servers. That is the old
- * machine. Without it, it is the last in {@link restoringOrder}, for which no machine with a backup waits.
+ * Whether this machine keeps the site from forming an empty ledger, which needs all its servers. That is the old machine
+ * of a growing site. Otherwise it is the last in {@link restoringOrder}, for which no machine with a backup waits.
  */
 export function guardsData({ acceptance, key }: Situation): boolean {
-  if (replacedSingle(acceptance) === undefined || acceptance.servers.length === 1) return false;
   return (oldMachineIn(acceptance) ?? acceptance.servers.at(-1))?.key === key;
 }

@@ -70,7 +70,7 @@ export interface MachineFacts {
   readonly isService: boolean;
   /** The administrator has given `--backup`. */
   readonly hasBackup: boolean;
-  /** The administrator has given `--yes`, so a triad may begin without the data of its single server. */
+  /** The administrator has given `--yes`, so a ledger may begin without the data of the old one. */
   readonly isLossConfirmed: boolean;
 }
 

@@ -1,6 +1,6 @@
 import { endpointOf } from '@lic/core/internal';
 import { hostIn } from '../../../config/address.ts';
-import { dataSourceOf, guardsData, oldMachineIn, restoringOrder } from './data-source.ts';
+import { dataSourceOf, guardsData, oldMachineIn, replacedSingle, restoringOrder } from './data-source.ts';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import { install, stopEmptyServer } from './install-steps.ts';
 import { keysOf, ledgerStart } from './lineage.ts';
@@ -20,7 +20,7 @@ type Verdict =
   | { readonly kind: 'anotherStartsFirst' }
   /** A server that does not answer may have data, and continue at any moment. */
   | { readonly kind: 'serversStalled'; readonly addresses: readonly string[] }
-  /** With this server, a triad would form without the data of the single server. */
+  /** With this server, a ledger would form without the data of the old one. */
   | { readonly kind: 'lossUnconfirmed' }
   | { readonly kind: 'alreadyStarted' }
   | { readonly kind: 'start' };
@@ -48,8 +48,11 @@ export function planNewLedger(situation: Situation): Step[] {
     case 'serversStalled':
       return [advise({ kind: 'stalledServers', addresses: verdict.addresses })];
     case 'lossUnconfirmed':
-      if (situation.own?.hasLocalLog === false) return [...stop, advise({ kind: 'leaveSharedLog' })];
-      return [...stop, advise({ kind: 'backupOrLoss', isOldMachine: oldMachineIn(acceptance) !== undefined })];
+      if (situation.own?.hasLocalLog === false && replacedSingle(acceptance) !== undefined)
+        return [...stop, advise({ kind: 'leaveSharedLog' })];
+      if (oldMachineIn(acceptance) !== undefined)
+        return [...stop, advise({ kind: 'backupOrLoss', isOldMachine: true })];
+      return [...stop, ...warnings, advise({ kind: 'backupOrLoss', isOldMachine: false }), ...askForOthers];
     case 'alreadyStarted':
       return [...warnings, ...askForOthers];
     case 'start':

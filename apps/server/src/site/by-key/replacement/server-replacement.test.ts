@@ -242,6 +242,23 @@ it('forms no triad without the old machine and without a backup, until the loss 
   expect(founders()).toEqual([undefined]);
 });
 
+it.for([
+  { what: 'a triad', from: [1, 2, 3], to: [4, 5, 6] },
+  { what: 'a single server', from: [1], to: [2] },
+])('moves $what without a backup only once the loss is confirmed', async ({ from, to }) => {
+  const old = await Promise.all(from.map((n) => machine(n)));
+  await licensed(...old);
+  for (const { server } of old) server!.isRunning = false;
+  const hosts = await Promise.all(to.map((n) => machine(n)));
+  const setups = hosts.map((host) => command(host, to));
+  await round(...setups);
+  await vendor.accept(false);
+  for (let rounds = 0; rounds < 3; rounds++) await round(...setups);
+  expect(founders()).toEqual([]);
+  await round(command(Object.assign(hosts.at(-1)!, { isLossConfirmed: true }), to));
+  expect(founders()).toEqual([undefined]);
+});
+
 it('restores no backup while a server is stalled', async () => {
   await triadWith();
   let busy = [address(2)];
@@ -339,7 +356,7 @@ it('starts a restored server again once the survivor has been stopped', async ()
 
 it('starts only one of two servers that have missed a recovery', async () => {
   await triadWith();
-  const hosts = [await machine(4), await machine(5), await machine(6)];
+  const hosts = [await machine(4), await machine(5), await machine(6, { isLossConfirmed: true })];
   const setups = hosts.map((host) => command(host, [4, 5, 6]));
   await round(...setups);
   await vendor.accept(false);
@@ -365,7 +382,7 @@ it('starts a server whose triad already has a quorum, even if an old server is r
   await triadWith(1);
   const old = site.at(address(1))!;
   old.server!.isRunning = false;
-  const hosts = [await machine(4), await machine(5), await machine(6)];
+  const hosts = [await machine(4), await machine(5), await machine(6, { isLossConfirmed: true })];
   const setups = hosts.map((host) => command(host, [4, 5, 6]));
   await round(...setups);
   await vendor.accept(false);

@@ -11,7 +11,7 @@ export type Advice =
   | { readonly kind: 'carriesOver'; readonly from: string }
   /** This machine's single server has its log in a service such as etcd, which the new machines don't know. */
   | { readonly kind: 'leaveSharedLog' }
-  /** The triad does not form without a backup or `--yes`. With `isOldMachine`, only a backup on this machine helps. */
+  /** No ledger forms without a backup or `--yes`. With `isOldMachine`, only a backup on this machine helps. */
   | { readonly kind: 'backupOrLoss'; readonly isOldMachine: boolean }
   | { readonly kind: 'backupUnused' }
   /** These addresses accept connections but don't answer, so no backup is restored. */
