@@ -49,7 +49,7 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [
         advice.isOldMachine
           ? "This machine does not have the single server's log, so its server has not been started."
-          : "No machine has the old servers' data, so this server waits until a backup has been restored.",
+          : 'No server that responds has the old data, so this server waits for one that does. If no old server is left:',
         `  - To keep borrows, used units, named seats, the policy, administrators and the usage record, rerun the command on ${advice.isOldMachine ? 'this' : 'one'} machine with --backup FILE.`,
         '  - To begin without them, press Ctrl-C and rerun the command on this machine with --yes.',
       ];
@@ -135,7 +135,7 @@ function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger'
   if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
   return [
     `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
-    'To keep that data, press Ctrl-C and rerun the command with --backup FILE. The backup is needed on only one machine.',
+    'To keep that data, press Ctrl-C and rerun the command with --backup FILE. The backup is needed on only one machine. To begin without it, the last machine of the list needs --yes.',
   ];
 }
 
