@@ -32,8 +32,6 @@ WAIT_GRACE_S = 1
 OPENING_PAUSE_S_MIN = 1
 # How often a call is repeated because its answer could not be checked, as after two reloads in quick succession.
 REPEATS_MAX = 3
-# Only a client that already holds a grant with this number may keep it.
-NO_CHECKOUT_SEQ = 0
 # How many grants a checkout may get in all, if each is reclaimed before the program has it.
 GRANTS_MAX = 3
 # Multiplies the timeout while a server is slow to welcome, which is a sign of load (guarantee F4 Finding control).
@@ -267,8 +265,6 @@ class Calls:
             self.notice({**answer, "t": "granted", "seq": grant["checkoutSeq"], "grant": grant})
             if grant["state"] == "ending":
                 self.end(grant["id"], grant.get("ending", {"reason": "revoked"}), is_over=False)
-            if grant["checkoutSeq"] == NO_CHECKOUT_SEQ and grant["id"] not in kept:
-                self.add(Call({"t": "checkin", "grant": grant["id"]}))
         for place in answer["queue"]:
             if place["checkoutSeq"] in self.queued:
                 self.queued[place["checkoutSeq"]].report_position(place.get("position"))
@@ -328,6 +324,8 @@ class Calls:
                 later.is_displaced = True
         elif len(call.holdings) < len(offers):
             self._refuse(call, NotCovered("REQUEST", "It issued the same grant id twice."))
+        elif any(grant.get("notOpen") for grant in grants):
+            self._repeat(call)
         elif len(offers) == len(call.items) and not any(holding.is_ending for holding in call.holdings):
             call.deadline = self._clock().monotonic + call.timeout_s
         elif call.repeats < REPEATS_MAX:

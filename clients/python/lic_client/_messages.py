@@ -105,7 +105,13 @@ _ANY = _object({"id": _whole(), "epoch": _whole(), "leaseExtensionMs": _duration
 _GIVEN = {"feature": _text, "version": _text, "count": _whole(1, COUNT_MAX)}
 _TAKES = _object(feature=_text, version=_text)
 _GRANT = _object(
-    {"inGrace": _flag, "overdraft": _flag, "takes": _TAKES, "ending": _object({"note": _text}, reason=_text)},
+    {
+        "inGrace": _flag,
+        "overdraft": _flag,
+        "notOpen": _flag,
+        "takes": _TAKES,
+        "ending": _object({"note": _text}, reason=_text),
+    },
     id=_text,
     leaseMs=_duration,
     state=_text,

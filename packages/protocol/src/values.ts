@@ -63,6 +63,8 @@ export const grantSchema = z.object({
   vendorData: z.string().optional(),
   ending: z.object({ reason: endReasonSchema, note: z.string().optional() }).optional(),
   checkoutSeq: z.int(),
+  /** Set in `resumed` while the feature waits after a recovery. Only a client that already holds the grant may keep it. */
+  notOpen: z.literal(true).optional(),
 });
 
 /** Borrowed seats, for the client that borrowed them. */

@@ -84,17 +84,19 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
   const struct json *more = json_list(answer, "more");
   struct origin origin = origin_in(calls, answer);
   lic_error error = {0};
+  bool is_open = true;
   for (size_t i = 0; i <= more->count; i++) {
     const struct json *grant = i == 0 ? first : &more->items[i - 1];
     struct item *item = item_of(call, grant);
     if (item != NULL) hold_grant(calls, item, grant, &origin, &error);
+    if (json_is_true(grant, "notOpen")) is_open = false;
   }
   call->stage = STAGE_CHECKING;
   if (call->has_result) calls_displace(calls);
   if (error.status != LIC_OK && !call->has_result) {
     call->error = error;
     calls_abandon(calls, call);
-  } else if (call->has_result || !has_all_grants(call)) {
+  } else if (call->has_result || !is_open || !has_all_grants(call)) {
     // The answer to a repeat has only the grants that still exist, and those may be ending.
     calls_give_back(calls, call);
     calls_repeat(calls, call);
@@ -268,12 +270,6 @@ void answers_resumed(struct calls *calls, const struct json *answer) {
   holdings_begin_binding(calls->holdings);
   for (struct holding *holding = calls->holdings->first; holding != NULL; holding = holding->next) {
     if (holding->is_live) resume_holding(calls, holding, answer);
-  }
-  const struct json *grants = json_list(answer, "grants");
-  for (size_t i = 0; i < grants->count; i++) {
-    const struct json *grant = &grants->items[i];
-    // Such a grant answers no checkout.
-    if (json_number(grant, "checkoutSeq") == 0) calls_release_unheld(calls, json_text(grant, "id"));
   }
   // A call that is repeated moves to the end of the list, so its successor is read first.
   for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {

@@ -93,12 +93,6 @@ void calls_release(struct calls *calls, struct holding *holding) {
   holding->is_live = add_own(calls, holding->is_ending ? CALL_ACKNOWLEDGE : CALL_CHECKIN, holding->id) == NULL;
 }
 
-void calls_release_unheld(struct calls *calls, const char *grant) {
-  if (holdings_find(calls->holdings, grant) == NULL && calls_releasing(calls, grant) == NULL) {
-    add_own(calls, CALL_CHECKIN, grant);
-  }
-}
-
 void calls_displace(struct calls *calls) {
   for (struct call *call = calls->first; call != NULL; call = call->next) {
     call->is_displaced = call->stage != STAGE_QUEUED;

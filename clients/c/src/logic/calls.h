@@ -162,9 +162,6 @@ void calls_cancel(struct calls *calls, const struct call *checkout);
 /** Gives back a grant that the product does not use. If there is no memory for that, it stays live. */
 void calls_release(struct calls *calls, struct holding *holding);
 
-/** Gives back a grant that the servers have listed, unless the client holds it. */
-void calls_release_unheld(struct calls *calls, const char *grant);
-
 /** The unanswered call that gives this grant back, or NULL. */
 struct call *calls_releasing(const struct calls *calls, const char *grant);
 

@@ -184,16 +184,17 @@ function handleGranted(context: HandlerContext, link: ServerLink, answered: Answ
     return;
   }
   if (session.releasing.has(grant.id)) return;
-  if (isCheckout && checkouts.granted(answered, [grant], session, checkOf(context, link))) return;
+  if (isCheckout && !grant.notOpen && checkouts.granted(answered, [grant], session, checkOf(context, link))) return;
   // A held grant stays, whether this is a repeat or a new grant that was just refused for having its id.
   if (session.holdings.get(grant.id) !== undefined) return;
   release(session, grant.id);
   checkouts.displace();
+  if (isCheckout && grant.notOpen) checkouts.again(seq, request, session, clocks.monotonicMs);
 }
 
 /**
- * Handles the grants of a checkout of several features. If one grant has ended before the answer arrived, the others
- * are given back and all are requested again.
+ * Handles the grants of a checkout of several features. If one grant has ended before the answer arrived, or is not
+ * open, the others are given back and all are requested again.
  */
 function handleGrantedAll(
   context: HandlerContext,
@@ -204,7 +205,7 @@ function handleGrantedAll(
   const { session, checkouts, clocks } = context;
   const isWhole =
     grants.length === numbersOf(request.body) &&
-    grants.every(({ id, state }) => state === 'active' && !session.releasing.has(id));
+    grants.every(({ id, state, notOpen }) => state === 'active' && !notOpen && !session.releasing.has(id));
   if (isWhole && checkouts.granted({ seq: request.seq, request }, grants, session, checkOf(context, link))) return;
   for (const { id, state, ending } of grants) {
     if (state === 'ending') stopEnding(context, id, ending?.reason ?? 'revoked', ending?.note);

@@ -34,7 +34,9 @@ const more = z
 
 const heldSchema = z.object({
   leaseMs: z.number().describe('how long the seats may be used, measured from when this request was sent'),
-  grants: z.array(grantSchema.omit({ leaseMs: true, reclaim: true, state: true, ending: true, checkoutSeq: true })),
+  grants: z.array(
+    grantSchema.omit({ leaseMs: true, reclaim: true, state: true, ending: true, checkoutSeq: true, notOpen: true }),
+  ),
 });
 
 /**

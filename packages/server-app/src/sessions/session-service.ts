@@ -8,7 +8,7 @@ import { errorReply } from '../edge/clients/refusals.ts';
 import type { BorrowRequests } from './borrows/borrow-requests.ts';
 import type { ClientActivity } from './holds/client-activity.ts';
 import type { ReturnEstimate } from './holds/return-estimate.ts';
-import { handsOutClosedSeat, withoutClosedAnswers } from './replies/closed-seats.ts';
+import { handsOutClosedSeat, markClosedGrants } from './replies/closed-seats.ts';
 import { replyMessage } from './replies/session-replies.ts';
 import { keyReuseOf } from './requests/reused-key.ts';
 import { isSeatRequest, itemsOf } from './requests/seat-request.ts';
@@ -173,7 +173,7 @@ export class SessionService {
       if (!shares.knows(session)) storm.reconnected();
       this.#bind(session, link, result.reply.epoch);
     }
-    this.#answer(link, replyMessage({ id, seq: 0 }, withoutClosedAnswers(this.#parts.ledger, result.reply)));
+    this.#answer(link, markClosedGrants(this.#parts.ledger, replyMessage({ id, seq: 0 }, result.reply)));
   }
 
   /**

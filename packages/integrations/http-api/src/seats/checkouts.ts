@@ -95,7 +95,9 @@ async function wait(server: Conversation, key: string, { epoch, place: { positio
 function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Resumed, 'leaseExtensionMs'>): Held {
   return {
     leaseMs: Math.min(...grants.map(({ leaseMs }) => leaseMs)) + leaseExtensionMs,
-    grants: grants.map(({ leaseMs: _lease, reclaim: _reclaim, state: _state, checkoutSeq: _seq, ...grant }) => grant),
+    grants: grants.map(
+      ({ leaseMs: _lease, reclaim: _reclaim, state: _state, checkoutSeq: _seq, notOpen: _notOpen, ...grant }) => grant,
+    ),
   };
 }
 

@@ -312,7 +312,7 @@ export const requestScenarios: readonly Scenario[] = [
     steps: [queued, resumes(2, [grant(1)]), start('leader2'), kill(1), result('a', 'OK', failoverMs), holds('a', true)],
   },
   {
-    name: 'a listed grant that answers no checkout is kept if it is held, and given back otherwise',
+    name: 'a listed grant whose feature is not open is kept if it is held, and given back otherwise',
     guarantees: ['I3'],
     steps: [
       holding(),
@@ -320,7 +320,7 @@ export const requestScenarios: readonly Scenario[] = [
       expect({ t: 'checkout', seq: 2 }, { as: 'r2' }),
       reply('r2', 'queued', { place: { ...place, ...solve, checkoutSeq: 2 } }),
       wait(1_000),
-      resumes(2, [grant(1, { checkoutSeq: 0 }), grant(2, { ...solve, checkoutSeq: 0 })]),
+      resumes(2, [grant(1, { notOpen: true }), grant(2, { ...solve, notOpen: true })]),
       start('leader2'),
       kill(1),
       expect({ t: 'checkin', server: 2, seq: 3, grant: 'g2' }, { withinMs: failoverMs, as: 'r3' }),

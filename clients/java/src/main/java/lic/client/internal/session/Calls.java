@@ -235,8 +235,6 @@ final class Calls {
     for (Grant grant : answer.grants()) {
       if (queued.containsKey(grant.checkoutSeq())) {
         granted(queued.remove(grant.checkoutSeq()), List.of(grant), issuer, now);
-      } else if (grant.answersNoCheckout()) {
-        giveBackUnheld(List.of(grant));
       }
     }
     endIfEnding(answer.grants());
@@ -273,14 +271,14 @@ final class Calls {
   private void granted(Call call, List<Grant> grants, Issuer issuer, Moment now) {
     // The answer to a repeat has only the grants that still exist, and one may have been revoked
     // meanwhile.
-    boolean isEnding = false;
+    boolean isUnusable = false;
     for (Grant grant : grants) {
-      isEnding |= grant.ending() != null;
+      isUnusable |= grant.ending() != null || grant.notOpen();
     }
     if (call.isAbandoned) {
       displaceUnqueued();
     }
-    if (call.isAbandoned || isEnding || grants.size() != call.wanted.size()) {
+    if (call.isAbandoned || isUnusable || grants.size() != call.wanted.size()) {
       giveBackUnheld(grants);
       ask(call, now);
       return;

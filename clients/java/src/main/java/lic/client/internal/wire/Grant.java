@@ -10,6 +10,7 @@ import lic.client.internal.license.Claim;
  * A grant as a server states it. Its {@code vendorData} and {@code expiresAtMs} are not read,
  * because only the license decides them.
  *
+ * @param notOpen whether only a client that already holds the grant may keep it
  * @param ending null unless the servers are ending the grant
  */
 public record Grant(
@@ -19,12 +20,8 @@ public record Grant(
     long checkoutSeq,
     boolean inGrace,
     boolean overdraft,
+    boolean notOpen,
     Seat.End ending) {
-  /** Whether only a client that already holds this grant may keep it. */
-  public boolean answersNoCheckout() {
-    return checkoutSeq == 0;
-  }
-
   static Grant read(JsonObject json) {
     Seat.End ending =
         json.has("ending")
@@ -37,6 +34,7 @@ public record Grant(
         json.whole("checkoutSeq"),
         json.flag("inGrace"),
         json.flag("overdraft"),
+        json.flag("notOpen"),
         json.text("state").equals("ending") ? ending : null);
   }
 
