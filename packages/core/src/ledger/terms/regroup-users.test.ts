@@ -170,7 +170,9 @@ describe('personal keys that differ only in case', () => {
   });
 });
 
-it('no switch of the setting ends a grant, oversells a pool, or splits restored servers', async () => {
+it('no switch of the setting ends a grant, oversells a pool, or splits restored servers', {
+  tags: 'slow',
+}, async () => {
   const features = fc.constantFrom<TestFeature>(
     { ...cad, count: 3, named: { changesMax: 2, per: 'year' } },
     { ...cad, count: 3, named: { changesMax: 2, per: 'year' }, sharersMax: 1 },

@@ -26,27 +26,31 @@ it.for([
   ['the first checkout of a session', false, checkout],
   ['a later checkout', true, checkout],
   ['a borrow', true, borrowSeat],
-] as const)('%s does not get the seat that the lost servers have granted', async ([, holdsMerge, ask]) => {
-  const cluster = await Cluster.start({ features });
-  const survivor = await cluster.leader();
-  const lost = cluster.servers.filter((server) => server !== survivor);
-  const lostNames = lost.map(({ name }) => name);
-  const ann = cluster.client({ host: 'ann' });
-  await cluster.during(ann.status());
-  const merge = holdsMerge ? await cluster.during(ann.checkout('merge')) : undefined;
-  const cutOff = () => cluster.network.partition([survivor.name, 'ann'], [...lostNames, 'bob']);
-  const outcome = ask(ann, cutOff).then(
-    () => 'granted',
-    () => 'failed',
-  );
-  await cluster.run(5_000);
-  const held = await cluster.during(cluster.client({ host: 'bob' }).checkout('compare'));
-  for (const server of lost) server.kill();
-  await (await cluster.link(survivor)).admin(survivor.adminToken, { verb: 'recover' });
+] as const)(
+  '%s does not get the seat that the lost servers have granted',
+  { tags: 'slow' },
+  async ([, holdsMerge, ask]) => {
+    const cluster = await Cluster.start({ features });
+    const survivor = await cluster.leader();
+    const lost = cluster.servers.filter((server) => server !== survivor);
+    const lostNames = lost.map(({ name }) => name);
+    const ann = cluster.client({ host: 'ann' });
+    await cluster.during(ann.status());
+    const merge = holdsMerge ? await cluster.during(ann.checkout('merge')) : undefined;
+    const cutOff = () => cluster.network.partition([survivor.name, 'ann'], [...lostNames, 'bob']);
+    const outcome = ask(ann, cutOff).then(
+      () => 'granted',
+      () => 'failed',
+    );
+    await cluster.run(5_000);
+    const held = await cluster.during(cluster.client({ host: 'bob' }).checkout('compare'));
+    for (const server of lost) server.kill();
+    await (await cluster.link(survivor)).admin(survivor.adminToken, { verb: 'recover' });
 
-  expect(await cluster.during(outcome)).toBe('failed');
-  expect(held.holds).toBe(true);
-  await cluster.run(120_000);
-  expect(merge?.holds ?? true).toBe(true);
-  expect([...ledgerOf(survivor).grants()].filter(({ feature }) => feature === 'compare')).toEqual([]);
-});
+    expect(await cluster.during(outcome)).toBe('failed');
+    expect(held.holds).toBe(true);
+    await cluster.run(120_000);
+    expect(merge?.holds ?? true).toBe(true);
+    expect([...ledgerOf(survivor).grants()].filter(({ feature }) => feature === 'compare')).toEqual([]);
+  },
+);
