@@ -153,7 +153,7 @@ async function writeSmallRelease(directory: string, version: string): Promise<vo
   });
 }
 
-describe.for(managers)('$title', (manager) => {
+describe.for(managers)('$title', { tags: 'long' }, (manager) => {
   const { name, program } = manager;
   beforeEach(({ skip }) => skip(program !== undefined && !existsSync(program), 'needs node tooling/ci/install.mjs'));
 

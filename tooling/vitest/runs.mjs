@@ -44,7 +44,7 @@ const commandTests = [
 
 /** What shows that a file has further tests, longer searches or other seeds under LIC_LONG. */
 const searchPattern =
-  /\btags\b.*'long'|process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'|\b(servedSince|compatibilityScenarios)\b/;
+  /\btags\b.*'long'|@module-tag long|process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'|\b(servedSince|compatibilityScenarios)\b/;
 
 /** The test files that run only with LIC_LONG, or search further with it. */
 export const longTests = () =>

@@ -1,3 +1,4 @@
+// @module-tag long
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { type ConsensusWorld, testConsensus } from '@lic/testkit';
 import { afterAll, describe, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { until } from '@lic/support/waiting';

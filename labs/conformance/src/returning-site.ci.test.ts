@@ -1,3 +1,4 @@
+// @module-tag long
 import { hourMs } from '@lic/interfaces/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll } from 'vitest';

@@ -278,7 +278,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
 
   const missingWine = missingForWindows();
 
-  describe.skipIf(missingWine !== '')(titled('on Windows, under Wine', missingWine), () => {
+  describe.skipIf(missingWine !== '')(titled('on Windows, under Wine', missingWine), { tags: 'long' }, () => {
     let build: string;
     let wine: Wine;
     beforeAll(async () => {

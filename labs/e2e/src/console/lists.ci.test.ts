@@ -1,3 +1,4 @@
+// @module-tag long
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 // The command and the clients on a platform that lacks an algorithm, as RHEL lacks Ed25519 in FIPS mode.
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

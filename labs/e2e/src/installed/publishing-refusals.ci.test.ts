@@ -1,3 +1,4 @@
+// @module-tag long
 // Commands that would make a broken release. publishing.long.test.ts makes a real one.
 import { cpSync, utimesSync } from 'node:fs';
 import { commitAll, git } from '@lic/support/git';

@@ -1,3 +1,4 @@
+// @module-tag long
 // The runbooks of docs/operations/two-data-centers.md, on real servers whose users compete for all seats.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 // `lic` and the clients under `RestrictAddressFamilies=AF_INET AF_INET6 AF_UNIX`.
 
 import { writeFile } from 'node:fs/promises';

@@ -1,3 +1,4 @@
+// @module-tag long
 // Copies both examples out of packed tarballs, tests them, and builds the page's command, outside the checkout.
 import { readFileSync } from 'node:fs';
 import { copyFile, cp, writeFile } from 'node:fs/promises';

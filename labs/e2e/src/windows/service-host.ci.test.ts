@@ -1,3 +1,4 @@
+// @module-tag long
 // lic-service-host.exe under Wine's service manager, with scripted-server.c in place of lic.exe.
 
 import { appendFile, copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';

@@ -1,3 +1,4 @@
+// @module-tag long
 // `lic service` and `lic setup` with real services: under Wine, and on Windows in the GitHub workflow.
 import { existsSync } from 'node:fs';
 import {
