@@ -91,10 +91,15 @@ export class Operator {
     return this.#repeat({ verb: 'policyApply', text: noPolicy }, 'no policy', hasRules);
   }
 
-  /** Resets license time until `isAhead` returns false, and then accepts it until `needsAccept` does. */
+  /**
+   * Resets license time until `isAhead` returns false, and then accepts it until `needsAccept` does. An acceptance just
+   * after the clocks have returned may still follow their wrong time, which then needs another reset.
+   */
   async settleTime(isAhead: () => boolean, needsAccept: () => boolean): Promise<void> {
-    await this.#repeat({ verb: 'timeReset', yes: true }, 'a reset', isAhead);
-    await this.#repeat({ verb: 'timeAccept' }, 'an acceptance', needsAccept);
+    do {
+      await this.#repeat({ verb: 'timeReset', yes: true }, 'a reset', isAhead);
+      await this.#repeat({ verb: 'timeAccept' }, 'an acceptance', needsAccept);
+    } while (isAhead());
   }
 
   /** Sends a request to one server after the other. */
