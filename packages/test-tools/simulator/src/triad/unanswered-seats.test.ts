@@ -10,11 +10,17 @@ const borrow = { longestSeconds: 86_400, countMax: 1 };
 const features = [
   { name: 'compare', version: '12.0', count: 1, leaseSeconds: 60, borrow },
   { name: 'merge', version: '12.0', count: 1, leaseSeconds: 60 },
+  { name: 'view', version: '12.0', count: 1, leaseSeconds: 60 },
 ];
 
 function checkout(client: Client, cutOff: () => void) {
   cutOff();
   return client.checkout('compare');
+}
+
+function checkoutTwo(client: Client, cutOff: () => void) {
+  cutOff();
+  return client.checkoutAll([{ feature: 'view' }, { feature: 'compare' }]);
 }
 
 /** A borrow asks for the servers' time first, and saves its request just before it sends it. */
@@ -25,6 +31,7 @@ function borrowSeat(client: Client, cutOff: () => void) {
 it.for([
   ['the first checkout of a session', false, checkout],
   ['a later checkout', true, checkout],
+  ['a checkout of two features', true, checkoutTwo],
   ['a borrow', true, borrowSeat],
 ] as const)(
   '%s does not get the seat that the lost servers have granted',
