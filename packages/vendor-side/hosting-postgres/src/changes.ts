@@ -64,17 +64,20 @@ function removeParts(nameColumn: 'name' | 'new_name'): string {
 }
 
 /**
+ * SQL that stores the entries of the changes in `made`. It overwrites those that a cut replaces, and any beyond
+ * `last_index`, which are left over if a removal has waited for an append that it could not see yet.
+ */
+const putEntries = `insert into lic_hosting_entries
+  select label, index, items.term, decode(items.base64, 'base64') from made join items using (token)
+  on conflict (label, index) do update set term = excluded.term, data = excluded.data`;
+
+/**
  * What each operation does besides `checks`. In these statements, `made` has only the changes of that kind. They all see
  * the tables as they were before, and no two of them touch the same row.
  */
 const effects: Readonly<Record<Operation['kind'], readonly string[]>> = {
   found: [`insert into lic_hosting_logs select label, decode(base64, 'base64') from made on conflict do nothing`],
-  append: [
-    // An entry beyond `last_index` is left over if a removal has waited for an append that it could not see yet.
-    `insert into lic_hosting_entries
-     select label, index, items.term, decode(items.base64, 'base64') from made join items using (token)
-     on conflict (label, index) do update set term = excluded.term, data = excluded.data`,
-  ],
+  append: [putEntries],
   compact: [
     `insert into lic_hosting_snapshots
      select label, position, term, array(select decode(base64, 'base64') from items where token = made.token order by index)
@@ -82,7 +85,7 @@ const effects: Readonly<Record<Operation['kind'], readonly string[]>> = {
      on conflict (label) do update set index = excluded.index, term = excluded.term, chunks = excluded.chunks`,
     remove('lic_hosting_entries', 'stored.index <= made.position'),
   ],
-  cutLog: [remove('lic_hosting_entries', 'stored.index > made.last_index')],
+  cutLog: [putEntries, remove('lic_hosting_entries', 'stored.index > made.last_index')],
   writeDocument: [
     `insert into lic_hosting_documents select label, name, decode(base64, 'base64') from made
      on conflict (label, name) do update set contents = excluded.contents`,
@@ -161,6 +164,7 @@ function argumentsOf(operation: Operation): Arguments {
     case 'erase':
       return { lastIndex: 0 };
     case 'cutLog':
+      return { lastIndex: operation.lastIndex + operation.entries.length };
     case 'createFile':
     case 'appendFile':
     case 'removeFile':
@@ -170,7 +174,7 @@ function argumentsOf(operation: Operation): Arguments {
 }
 
 function itemsOf({ token, operation }: CustomerChange): Item[] {
-  if (operation.kind === 'append')
+  if (operation.kind === 'append' || operation.kind === 'cutLog')
     return operation.entries.map(({ index, term, data }) => ({ token, index, term, data }));
   if (operation.kind !== 'compact') return [];
   return operation.snapshot.chunks.map((data, index) => ({ token, index, term: undefined, data }));

@@ -182,8 +182,8 @@ export type Operation =
   | { readonly kind: 'append'; readonly entries: readonly LogEntry[] }
   /** Replaces the snapshot, and removes the entries that the new one covers. */
   | { readonly kind: 'compact'; readonly snapshot: LogSnapshot }
-  /** Removes the entries after this index, and makes it the row's `lastIndex`. */
-  | { readonly kind: 'cutLog'; readonly lastIndex: number }
+  /** Replaces all entries after `lastIndex` with `entries`, which follow it, and sets the row's `lastIndex` to the new end. */
+  | { readonly kind: 'cutLog'; readonly lastIndex: number; readonly entries: readonly LogEntry[] }
   | { readonly kind: 'writeDocument'; readonly name: string; readonly contents: Uint8Array }
   /** Creates a usage file, or empties it. */
   | { readonly kind: 'createFile'; readonly name: string }

@@ -31,7 +31,8 @@ export function inOrderOf<Row extends { readonly label: string }>(
 }
 
 function bytesOf({ operation }: CustomerChange): number {
-  if (operation.kind === 'append') return operation.entries.reduce((sum, { data }) => sum + data.length, 0);
+  if (operation.kind === 'append' || operation.kind === 'cutLog')
+    return operation.entries.reduce((sum, { data }) => sum + data.length, 0);
   if (operation.kind === 'compact') return operation.snapshot.chunks.reduce((sum, chunk) => sum + chunk.length, 0);
   return operation.kind === 'appendFile' ? operation.bytes.length : 0;
 }

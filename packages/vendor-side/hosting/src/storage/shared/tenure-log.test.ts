@@ -5,7 +5,7 @@ import { TenureLog } from './tenure-log.ts';
 
 const entry = (index: number): LogEntry => ({ index, term: 1, kind: 'command', data: Buffer.from(`command ${index}`) });
 
-it('saves the entries after a gap before it removes them', async () => {
+it('saves the entries after a gap, and then replaces them with the amendment in one write', async () => {
   const written: Operation[] = [];
   const mark = { label: 'acme', term: 1, token: 'token', lastIndex: 3 };
   const write = async (operation: Operation) => void written.push(operation);
@@ -16,7 +16,6 @@ it('saves the entries after a gap before it removes them', async () => {
   expect(keptAt).toContain('log.damaged-');
   expect(written).toMatchObject([
     { kind: 'writeDocument', contents: Buffer.from('{"index":3,"term":1,"command":"command 3"}\n') },
-    { kind: 'cutLog', lastIndex: 1 },
-    { kind: 'append', entries: [entry(2)] },
+    { kind: 'cutLog', lastIndex: 1, entries: [entry(2)] },
   ]);
 });

@@ -78,8 +78,8 @@ export class TenureLog implements CustomerLog {
     const readable = loaded.contents.entries.slice(contents.entries.length);
     const keptAt = await this.#keep(readable);
     const entries = await amendmentOf(contents, { lastIndex: loaded.lastIndex, readable }, amend);
-    await this.#writer.write({ kind: 'cutLog', lastIndex });
-    if (entries.length > 0) await this.#writer.write({ kind: 'append', entries });
+    // A log that was cut looks intact, so nothing would add the amendment after a crash between two writes.
+    await this.#writer.write({ kind: 'cutLog', lastIndex, entries });
     return { damage, lastIndex, keptAt };
   }
 

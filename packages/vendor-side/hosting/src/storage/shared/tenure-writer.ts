@@ -111,7 +111,7 @@ export class TenureWriter {
       else this.#parts.onFailed(this, error);
       throw error;
     }
-    if (operation.kind === 'append') this.lastIndex += operation.entries.length;
+    if (operation.kind === 'append' || operation.kind === 'cutLog') this.lastIndex += operation.entries.length;
   }
 
   #send(operation: Operation): Promise<boolean> {

@@ -203,8 +203,8 @@ function changesOf(row: Customer, operation: Operation, nowMs: number): Partial<
     }
     case 'cutLog': {
       const { lastIndex } = operation;
-      const entries = contents.entries.filter(({ index }) => index <= lastIndex);
-      return { contents: { ...contents, entries }, lastIndex };
+      const entries = [...contents.entries.filter(({ index }) => index <= lastIndex), ...operation.entries];
+      return { contents: { ...contents, entries }, lastIndex: lastIndex + operation.entries.length };
     }
     case 'writeDocument':
       return {};

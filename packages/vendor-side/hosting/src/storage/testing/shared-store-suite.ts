@@ -44,6 +44,11 @@ const append = (firstIndex: number, ...commands: string[]): Operation => ({
   kind: 'append',
   entries: entriesAt(firstIndex, ...commands),
 });
+const cutLog = (lastIndex: number, ...commands: string[]): Operation => ({
+  kind: 'cutLog',
+  lastIndex,
+  entries: entriesAt(lastIndex + 1, ...commands),
+});
 const appendFile = (name: string, position: number, text: string): Operation => ({
   kind: 'appendFile',
   name,
@@ -66,7 +71,7 @@ const oneOfEach: readonly Operation[] = [
   found,
   append(4, 'd'),
   { kind: 'compact', snapshot: { index: 2, term: 1, chunks: [bytesOf('ab')] } },
-  { kind: 'cutLog', lastIndex: 2 },
+  cutLog(1, 'new'),
   { kind: 'writeDocument', name: 'doc', contents: bytesOf('new') },
   { kind: 'createFile', name: 'day' },
   appendFile('day', 4, 'more'),
@@ -362,8 +367,18 @@ function logCases(makeScene: MakeScene): void {
   it('continues a log where it was cut', async () => {
     const { one } = await makeScene();
     await one.take('a');
-    await one.write('a', found, append(1, 'a', 'b', 'c'), { kind: 'cutLog', lastIndex: 1 }, append(2, 'new'));
+    await one.write('a', found, append(1, 'a', 'b', 'c'), cutLog(1), append(2, 'new'));
     expect(await one.load('a')).toMatchObject({ lastIndex: 2, contents: { entries: entriesAt(1, 'a', 'new') } });
+  });
+
+  it('replaces the end of a log with fewer or more entries in one change', async () => {
+    const { one } = await makeScene();
+    await one.take('a');
+    await one.write('a', found, append(1, 'a', 'b', 'c'), cutLog(1, 'x'));
+    expect(await one.load('a')).toMatchObject({ lastIndex: 2, contents: { entries: entriesAt(1, 'a', 'x') } });
+    await one.write('a', cutLog(1, 'y', 'z'), append(4, 'd'));
+    const entries = entriesAt(1, 'a', 'y', 'z', 'd');
+    expect(await one.load('a')).toMatchObject({ lastIndex: 4, contents: { entries } });
   });
 
   it('loads each customer as it was at one instant', async () => {
