@@ -2,5 +2,5 @@
 export { firstIndexIn, keysOf } from './keys.ts';
 export { whyNoLocalCluster } from './local-cluster/why-no-local-cluster.ts';
 export { decodeBatch } from './log/batch.ts';
-export { peekLog } from './log/peek-log.ts';
+export { type LogReader, peekLog } from './log/peek-log.ts';
 export { checkNamespaceEmpty, type LogSeed, seedLog } from './log/seed-log.ts';

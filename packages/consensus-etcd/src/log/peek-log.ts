@@ -1,4 +1,4 @@
-import type { Logger, Runtime, StateMachine } from '@lic/interfaces';
+import type { LogEntry, Logger, Runtime } from '@lic/interfaces';
 import { Gateway } from '../gateway/gateway.ts';
 import { read, transact } from '../gateway/transaction.ts';
 import { firstIndexIn, keysOf } from '../keys.ts';
@@ -17,15 +17,21 @@ export interface PeekContext {
   readonly signal: AbortSignal;
 }
 
+/** Receives a log in order. */
+export interface LogReader {
+  /** `index` is the last entry that the snapshot includes. */
+  onSnapshot(chunks: AsyncIterable<Uint8Array>, index: number): Promise<void>;
+  onEntry(entry: LogEntry): Promise<void>;
+}
+
 /**
- * Shows the log in etcd to a state machine without applying it: the machine restores the snapshot, and prepares each
- * later command. Nothing is written.
+ * Reads the snapshot in etcd and each later entry, as of one revision. Nothing is written.
  *
- * @throws `CONSENSUS_REFUSED` and `LOG_DAMAGED` for an unknown format, the errors of the machine, and those of etcd.
+ * @throws `CONSENSUS_REFUSED` and `LOG_DAMAGED` for an unknown format, the errors of the reader, and those of etcd.
  */
 export async function peekLog(
   options: EtcdOptions,
-  machine: Pick<StateMachine<unknown>, 'restore' | 'prepare'>,
+  reader: LogReader,
   { runtime, logger, signal }: PeekContext,
 ): Promise<void> {
   const settings = settingsOf(options);
@@ -39,14 +45,15 @@ export async function peekLog(
     if (triad === undefined) return;
     recordIn(triad, settings.namespace);
     const record = snapshot && snapshotRecordIn(snapshot);
-    if (record !== undefined) await machine.restore(readSnapshot({ gateway, keys, signal }, record, revision));
+    if (record !== undefined)
+      await reader.onSnapshot(readSnapshot({ gateway, keys, signal }, record, revision), record.index);
 
     for (let next = (record?.index ?? 0) + 1, hasMore = true; hasMore; ) {
       const [page] = (await get(read(keys.batch(next), { end: keys.log.end, limit: pageBatches, revision }))).reads;
       for (const { key, value } of page?.found ?? [])
-        for (const { index, kind, data } of decodeBatch(firstIndexIn(key), value)) {
-          if (kind === 'command') await machine.prepare?.(data);
-          next = index + 1;
+        for (const entry of decodeBatch(firstIndexIn(key), value)) {
+          await reader.onEntry(entry);
+          next = entry.index + 1;
         }
       hasMore = page?.more === true;
     }

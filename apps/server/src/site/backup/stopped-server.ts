@@ -1,22 +1,26 @@
 import { fileLogStore, nodeFileSystem } from '@lic/consensus';
+import type { LogReader } from '@lic/consensus-etcd/internal';
 import { type AddedLine, joinLicenses, type Ledger } from '@lic/core';
 import { createLedger } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { UsageDirectory } from '@lic/server-app/internal';
+import { isEtcd } from '../../config/consensus-config.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
+import type { ServerConfig } from '../../config/server-config.ts';
 import { headLine, ledgerLine, writeBackup } from './backup-file.ts';
 import { copyUsage, type UsageCopy } from './copy-usage.ts';
+import { readEtcdLog } from './etcd-log.ts';
 import { readBackup } from './read-backup.ts';
 
 /**
- * Writes a backup of a stopped single server, whose data directory the caller has locked.
+ * Writes a backup of a stopped single server, whose data directory the caller has locked. Its log is there or in etcd.
  *
- * @throws `LOG_DAMAGED`, `BACKUP_INVALID` if the usage record does not fit the log, and the errors of the disk.
+ * @throws `LOG_DAMAGED`, `BACKUP_INVALID` if the usage record does not fit the log, and the errors of the disk and of etcd.
  */
-export async function backUpStoppedServer(data: string, file: string): Promise<void> {
-  const { ledger, added } = await replay(logDirectory(data));
-  const usage = new UsageDirectory(nodeFileSystem(), usageDirectory(data));
+export async function backUpStoppedServer(config: ServerConfig, file: string): Promise<void> {
+  const { ledger, added } = await replay(config);
+  const usage = new UsageDirectory(nodeFileSystem(), usageDirectory(config.data));
   await usage.open();
   const server = ledger.license()?.servers[0]?.name ?? '';
   const { records } = ledger.usage();
@@ -38,27 +42,45 @@ export async function backUpStoppedServer(data: string, file: string): Promise<v
 }
 
 /** Applies the whole log, as the server's next start would: a single server commits every entry that it has stored. */
-async function replay(directory: string): Promise<{ ledger: Ledger; added: readonly AddedLine[] }> {
+async function replay({ data, consensus }: ServerConfig): Promise<{ ledger: Ledger; added: readonly AddedLine[] }> {
   // The server has verified each license before it wrote it into its log.
   const ledger = createLedger({ verifyLicense: () => {} });
   const added: AddedLine[] = [];
+  const place = isEtcd(consensus) ? `the etcd namespace "${consensus.namespace}"` : logDirectory(data);
+  let lastIndex = 0;
+  const reader: LogReader = {
+    async onSnapshot(chunks, index) {
+      await ledger.restore(chunks);
+      lastIndex = index;
+    },
+    async onEntry(entry) {
+      if (entry.index <= lastIndex) return;
+      if (entry.index > lastIndex + 1)
+        throw new LicError('LOG_DAMAGED', `Entry ${lastIndex + 1} is missing from the log in ${place}.`);
+      lastIndex = entry.index;
+      if (entry.kind !== 'command') return;
+      await ledger.prepare(entry.data);
+      added.push(...ledger.apply(entry.index, entry.data).lines);
+    },
+  };
+  if (isEtcd(consensus)) await readEtcdLog(consensus, reader);
+  else await readLocalLog(logDirectory(data), reader);
+  if (ledger.license() === null) throw new LicError('LOG_DAMAGED', `The log in ${place} is missing or empty.`);
+  return { ledger, added };
+}
+
+async function readLocalLog(directory: string, reader: LogReader): Promise<void> {
   const store = fileLogStore({ directory, runtime });
   const { entries, damage } = await store.open();
   try {
     if (damage !== undefined)
       throw new LicError('LOG_DAMAGED', `${damage.file} is damaged at byte ${damage.offset}: ${damage.what}`);
     const snapshot = await store.readSnapshot();
-    if (snapshot !== undefined) await ledger.restore(snapshot.chunks);
-    for (const { index, kind, data } of entries) {
-      if (kind !== 'command' || index <= (snapshot?.meta.index ?? 0)) continue;
-      await ledger.prepare(data);
-      added.push(...ledger.apply(index, data).lines);
-    }
+    if (snapshot !== undefined) await reader.onSnapshot(snapshot.chunks, snapshot.meta.index);
+    for (const entry of entries) await reader.onEntry(entry);
   } finally {
     await store.close();
   }
-  if (ledger.license() === null) throw new LicError('LOG_DAMAGED', `The log in ${directory} is missing or empty.`);
-  return { ledger, added };
 }
 
 function copyOf(server: string, added: readonly AddedLine[]): UsageCopy[] {

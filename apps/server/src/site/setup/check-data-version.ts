@@ -1,24 +1,21 @@
 import { nodeFileSystem } from '@lic/consensus';
 import { peekLog as peekLocalLog } from '@lic/consensus/internal';
-import { peekLog as peekEtcdLog } from '@lic/consensus-etcd/internal';
+import type { LogReader } from '@lic/consensus-etcd/internal';
 import type { Ledger } from '@lic/core';
 import { createLedger, ledgerVersions } from '@lic/core/internal';
-import { errorCode, errorMessage, isLicError, silentLogger } from '@lic/interfaces';
-import { runtime } from '@lic/runtime';
+import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import type { EtcdConfig } from '../../config/consensus-config.ts';
 import { logDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
-import { etcdOptions } from '../../daemon/log-options.ts';
 import { productVersion } from '../../system/product-version.ts';
+import { readEtcdLog } from '../backup/etcd-log.ts';
 import { type Finding, failed, warning } from './finding.ts';
 
 /** The errors for data in a format that this release does not support. */
 const formatErrors: readonly string[] = ['STORE_VERSION', 'FOLDER_FORMAT_UNKNOWN', 'CONSENSUS_REFUSED', 'LOG_DAMAGED'];
 /** A running server may delete a file between the listing of its directory and the read. */
 const readsMax = 3;
-/** The longest time for reading the whole log from etcd, ms. */
-const etcdMsMax = 60_000;
 
 /**
  * Reports an error if the replicated log is too new for this release, so that the server would be fenced. The log of a
@@ -30,7 +27,7 @@ export async function checkDataVersion(config: ServerConfig): Promise<readonly F
   const { kind } = config.consensus;
   try {
     if (kind === 'raft') await readLocalLog(logDirectory(config.data), ledger);
-    if (kind === 'etcd') await readEtcdLog(config.consensus as EtcdConfig, ledger);
+    if (kind === 'etcd') await readEtcdLog(config.consensus as EtcdConfig, preparing(ledger));
     return [];
   } catch (error) {
     if (isLicError(error, 'LEDGER_VERSION')) return [failed('data', error, tooNewText(error.details['version']))];
@@ -53,14 +50,13 @@ async function readLocalLog(directory: string, ledger: Ledger): Promise<void> {
   }
 }
 
-async function readEtcdLog(config: EtcdConfig, ledger: Ledger): Promise<void> {
-  const timeout = new AbortController();
-  const timer = runtime.setTimer(etcdMsMax, () => timeout.abort());
-  try {
-    await peekEtcdLog(await etcdOptions(config), ledger, { runtime, logger: silentLogger, signal: timeout.signal });
-  } finally {
-    timer.cancel();
-  }
+function preparing(ledger: Ledger): LogReader {
+  return {
+    onSnapshot: (chunks) => ledger.restore(chunks),
+    async onEntry({ kind, data }) {
+      if (kind === 'command') await ledger.prepare(data);
+    },
+  };
 }
 
 function tooNewText(version: unknown): string {

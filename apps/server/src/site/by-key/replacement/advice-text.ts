@@ -38,11 +38,15 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
       return [
         `Once the vendor has accepted the request, you must stop the existing single server, and running seats may end. Its data is carried over from ${endpointOf(advice.from)}: borrows, used units, named seats, the policy, administrators and the usage record.`,
       ];
-    case 'leaveSharedLog':
+    case 'leavesEtcd':
       return [
-        "The single server's log is in a shared service such as etcd, but this command sets up servers that store the log on their own disks. Running seats may end. To keep the data, once the vendor has accepted the request:",
+        `The new servers store the log on their own disks, so \`consensus\` will be removed from ${layout.config}. The data in etcd is read, but not changed.`,
+      ];
+    case 'leavePlugInLog':
+      return [
+        "The single server's log is in a plug-in engine, which only a running server can read, and this command sets up servers that store the log on their own disks. Running seats may end. To keep the data, once the vendor has accepted the request:",
         '  1. Run `lic backup FILE`, and stop the single server immediately afterwards.',
-        `  2. Remove \`consensus\` from ${layout.config}, and move \`usage\` out of the data directory.`,
+        `  2. Remove \`consensus\` from ${layout.config}, and move the log and usage directories out of the data directory.`,
         '  3. Press Ctrl-C, and rerun the command with --backup FILE.',
       ];
     case 'backupOrLoss':

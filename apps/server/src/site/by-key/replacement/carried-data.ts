@@ -3,6 +3,7 @@
 import { rm } from 'node:fs/promises';
 import { nodeFileSystem } from '@lic/consensus';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { hasSharedLog } from '../../../config/consensus-config.ts';
 import { carriedBackupPath } from '../../../config/data-paths.ts';
 import { readServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
@@ -13,12 +14,14 @@ import { restoreFrom } from './given-backup.ts';
 
 /** Saves the data of the stopped single server with this configuration. */
 export async function saveOwnData(path: string): Promise<void> {
-  const { data } = await readServerConfig(path);
+  const config = await readServerConfig(path);
+  const { data } = config;
   using _lock = await lockDataDirectory(data);
-  await backUpStoppedServer(data, carriedBackupPath(data)).catch((cause: unknown) => {
+  await backUpStoppedServer(config, carriedBackupPath(data)).catch((cause: unknown) => {
     const isDamage = ['LOG_DAMAGED', 'BACKUP_INVALID'].includes(errorCode(cause));
+    const discard = hasSharedLog(config) ? `remove \`consensus\` from ${path}, move` : 'move';
     const hint = isDamage
-      ? `Start the single server, run \`lic recover\`, and rerun this command. Or move the log and usage directories out of ${data}, and rerun this command with --backup FILE.`
+      ? `Start the single server, run \`lic recover\`, and rerun this command. Or ${discard} the log and usage directories out of ${data}, and rerun this command with --backup FILE.`
       : 'Fix this, and rerun the command.';
     const message = `The single server's data can't be carried over: ${errorMessage(cause)} ${hint}`;
     throw new LicError('RESTORE_NOT_POSSIBLE', message, { cause });

@@ -1,8 +1,10 @@
 // Where the data of a new ledger comes from, and which machine makes sure that the site does not lose it.
 import { endpointOf } from '@lic/core/internal';
-import type { Acceptance, Member, Situation } from './facts.ts';
-import type { DataSource } from './install-steps.ts';
+import type { Acceptance, InstalledServer, Member, Situation } from './facts.ts';
 import { keysOf, ledgerStart } from './lineage.ts';
+
+/** What a server's data directory begins from. `ownData` is that of this machine's single server. */
+export type DataSource = 'nothing' | 'backup' | 'ownData';
 
 /** The single server that the last file replaces, if it does. */
 export function replacedSingle(acceptance: Acceptance): Member | undefined {
@@ -11,13 +13,24 @@ export function replacedSingle(acceptance: Acceptance): Member | undefined {
   return isNewLedger && others.length === 0 ? single : undefined;
 }
 
+/** This machine's server, if it is still configured as the single server that the last file replaces. */
+export function ownSingleServer({ own, acceptance }: Situation): InstalledServer | undefined {
+  const isSingle = own !== undefined && keysOf(own.license.servers).join() === replacedSingle(acceptance)?.key;
+  return isSingle ? own : undefined;
+}
+
+/** Whether a single server has data that can be read while it is stopped. etcd has it even if the data directory is empty. */
+export function hasDataToCarry({ logPlace, hasLedger }: InstalledServer): boolean {
+  return logPlace === 'etcd' || (logPlace === 'disk' && hasLedger);
+}
+
 /** A single server's own data is at least as new as any backup. That of a copy, which has got another key, may not be. */
-export function dataSourceOf({ own, machine, acceptance, key }: Situation): DataSource {
+export function dataSourceOf(situation: Situation): DataSource {
+  const { own, machine, acceptance, key } = situation;
   if (own?.hasSavedData === true) return 'ownData';
-  const single = replacedSingle(acceptance);
-  const isSingle = single !== undefined && keysOf(own?.license.servers ?? []).join() === single.key;
-  const hasData = isSingle && own?.hasLedger === true && own.hasLocalLog;
-  if (hasData && (single.key === key || !machine.hasBackup)) return 'ownData';
+  const single = ownSingleServer(situation);
+  const hasData = single !== undefined && hasDataToCarry(single);
+  if (hasData && (replacedSingle(acceptance)?.key === key || !machine.hasBackup)) return 'ownData';
   return machine.hasBackup ? 'backup' : 'nothing';
 }
 

@@ -52,8 +52,8 @@ export interface InstalledServer {
   readonly isHalfRestored: boolean;
   /** `lic setup` has saved its data as a single server, and has yet to restore that for the new servers. */
   readonly hasSavedData: boolean;
-  /** Its log is in its data directory, and not in a service such as etcd. */
-  readonly hasLocalLog: boolean;
+  /** Where its log is. Only a running server can read the log of a plug-in engine. */
+  readonly logPlace: 'disk' | 'etcd' | 'plugIn';
   /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */
   readonly isReplacing: boolean;
   readonly isRunning: boolean;

@@ -1,15 +1,14 @@
+import { type DataSource, ownSingleServer } from './data-source.ts';
 import type { InstalledServer, MachineFacts, Situation } from './facts.ts';
 import { advise, type Step } from './steps.ts';
 
-/** What a server's data directory begins from. `ownData` is that of this machine's single server. */
-export type DataSource = 'nothing' | 'backup' | 'ownData';
-
 /** Gives this machine's server a file and an empty or restored data directory, and starts it. */
-export function install(
-  { machine, own, sightings, key }: Situation,
-  licenseText: string,
-  source: DataSource = 'nothing',
-): Step[] {
+export function install(situation: Situation, licenseText: string, source: DataSource = 'nothing'): Step[] {
+  const { machine, own, sightings, key } = situation;
+  // A shared log has the single server's license, and the other machines are not configured for it.
+  const singleLogPlace = ownSingleServer(situation)?.logPlace;
+  if (singleLogPlace === 'plugIn') return [advise({ kind: 'leavePlugInLog' })];
+
   const steps: Step[] = [];
   const path = own?.path;
   if (own !== undefined) {
@@ -21,6 +20,7 @@ export function install(
     const isEmpty = !own.hasLedger && !own.isHalfRestored;
     const isUnchanged = own.licenseText.trim() === licenseText.trim() && isEmpty && source === 'nothing';
     if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path, keepsSavedData: source === 'ownData' });
+    if (singleLogPlace === 'etcd') steps.push({ kind: 'leaveEtcd', path: own.path });
   }
   const reached = sightings.filter((one) => one.key !== key).map((one) => ({ address: one.address, key: one.key }));
   steps.push({ kind: 'configure', path, licenseText, reached });

@@ -26,7 +26,7 @@ import { adviceText, type Layout } from './advice-text.ts';
 import { restoreOwnData, saveOwnData } from './carried-data.ts';
 import type { Acceptance, InstalledServer, MachineFacts, Member } from './facts.ts';
 import type { GivenBackup } from './given-backup.ts';
-import { inspectServer, moveDataAside, renewIdentity } from './server-files.ts';
+import { inspectServer, leaveEtcd, moveDataAside, renewIdentity } from './server-files.ts';
 import type { Machine, ServerWish } from './server-replacement.ts';
 import type { Advice, ConfigureStep, MoveAsideStep } from './steps.ts';
 import { survey } from './survey.ts';
@@ -142,6 +142,10 @@ export class LocalMachine implements Machine {
 
   moveDataAside(step: MoveAsideStep): Promise<void> {
     return this.#asOwner(() => moveDataAside(step));
+  }
+
+  leaveEtcd(path: string): Promise<void> {
+    return this.#asOwner(() => leaveEtcd(path));
   }
 
   async configure({ path, licenseText, reached }: ConfigureStep, acceptance: Acceptance): Promise<string> {

@@ -1,6 +1,6 @@
 import { endpointOf } from '@lic/core/internal';
 import { hostIn } from '../../../config/address.ts';
-import { dataSourceOf, guardsData, oldMachineIn, replacedSingle, restoringOrder } from './data-source.ts';
+import { dataSourceOf, guardsData, oldMachineIn, ownSingleServer, restoringOrder } from './data-source.ts';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import { install, stopEmptyServer } from './install-steps.ts';
 import { keysOf, ledgerStart } from './lineage.ts';
@@ -20,6 +20,8 @@ type Verdict =
   | { readonly kind: 'anotherStartsFirst' }
   /** A server that does not answer may have data, and continue at any moment. */
   | { readonly kind: 'serversStalled'; readonly addresses: readonly string[] }
+  /** The single server's data is in a plug-in engine, which neither `--backup` nor `--yes` can replace. */
+  | { readonly kind: 'logInPlugIn' }
   /** With this server, a ledger would form without the data of the old one. */
   | { readonly kind: 'lossUnconfirmed' }
   | { readonly kind: 'alreadyStarted' }
@@ -47,9 +49,9 @@ export function planNewLedger(situation: Situation): Step[] {
       return [...warnings, ...stop, ...askForOthers];
     case 'serversStalled':
       return [advise({ kind: 'stalledServers', addresses: verdict.addresses })];
+    case 'logInPlugIn':
+      return [...stop, advise({ kind: 'leavePlugInLog' })];
     case 'lossUnconfirmed':
-      if (situation.own?.hasLocalLog === false && replacedSingle(acceptance) !== undefined)
-        return [...stop, advise({ kind: 'leaveSharedLog' })];
       if (oldMachineIn(acceptance) !== undefined)
         return [...stop, advise({ kind: 'backupOrLoss', isOldMachine: true })];
       return [...stop, ...warnings, advise({ kind: 'backupOrLoss', isOldMachine: false }), ...askForOthers];
@@ -64,6 +66,7 @@ function decideStart(situation: Situation): Verdict {
   const oldServers = runningOldServers(situation);
   if (oldServers.length > 0) return { kind: 'oldServersRun', addresses: oldServers };
   if (situation.keepsLedger) return { kind: 'keepsLedger' };
+  if (ownSingleServer(situation)?.logPlace === 'plugIn') return { kind: 'logInPlugIn' };
 
   const behind = peersWithEarlierFile(situation);
   if (behind.length > 0) return { kind: 'othersHaveEarlierFile', addresses: behind };

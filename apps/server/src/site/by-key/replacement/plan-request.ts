@@ -3,6 +3,7 @@ import { endpointOf } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
 import type { OwnRank } from '../own-rank.ts';
+import { hasDataToCarry } from './data-source.ts';
 import type { MachineFacts, Sighting, Survey } from './facts.ts';
 import { keysOf } from './lineage.ts';
 import { advise, type Step } from './steps.ts';
@@ -50,7 +51,7 @@ export function planRequest(
   const { hasBackup } = machine;
   const identity = advise({ kind: 'identity', key: machine.identity.publicKey });
   if (sale.servers.length === 1)
-    return [adviceOnSingleServer(machine, sale, wanted), identity, { kind: 'askVendor', silentRanks: undefined }];
+    return [...adviceOnSingleServer(machine, sale, wanted), identity, { kind: 'askVendor', silentRanks: undefined }];
 
   const silentRanks: number[] = [];
   const survivors: Sighting[] = [];
@@ -70,17 +71,17 @@ export function planRequest(
 }
 
 /** Says whether the data of a single server is carried over. */
-function adviceOnSingleServer({ servers, hasBackup }: MachineFacts, sale: Sale, wanted: OwnRank): Step {
+function adviceOnSingleServer({ servers, hasBackup }: MachineFacts, sale: Sale, wanted: OwnRank): Step[] {
   const own = servers.find(
     ({ license }) => keysOf(license.servers).join() === sale.identities.join() && license.vendor === sale.vendor,
   );
   const here = wanted.servers[wanted.rank - 1];
   const there = wanted.servers.find((one) => one !== here && sale.servers.map(endpointOf).includes(endpointOf(one)));
-  if (own?.hasLocalLog === false && wanted.servers.length > 1) return advise({ kind: 'leaveSharedLog' });
-  const from = own?.hasLedger === true && own.hasLocalLog ? here : there;
-  return advise(
-    from === undefined ? { kind: 'newLedger', after: 'singleServer', hasBackup } : { kind: 'carriesOver', from },
-  );
+  if (own?.logPlace === 'plugIn') return [advise({ kind: 'leavePlugInLog' })];
+  const from = own !== undefined && hasDataToCarry(own) ? here : there;
+  if (from === undefined) return [advise({ kind: 'newLedger', after: 'singleServer', hasBackup })];
+  const carriesOver = advise({ kind: 'carriesOver', from });
+  return own?.logPlace === 'etcd' ? [carriesOver, advise({ kind: 'leavesEtcd' })] : [carriesOver];
 }
 
 function isOfSale({ vendor, key }: Sighting, sale: Sale): boolean {

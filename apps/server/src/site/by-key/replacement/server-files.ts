@@ -8,9 +8,9 @@ import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
-import { hasSharedLog } from '../../../config/consensus-config.ts';
+import { hasSharedLog, isEtcd } from '../../../config/consensus-config.ts';
 import { carriedBackupPath, logDirectory, usageDirectory } from '../../../config/data-paths.ts';
-import { readServerConfig } from '../../../config/server-config.ts';
+import { readServerConfig, type ServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
@@ -59,11 +59,16 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     storedInstance: await readInstance(config.data),
     isHalfRestored: isHalfRestored(config.data),
     hasSavedData: existsSync(carriedBackupPath(config.data)),
-    hasLocalLog: !hasSharedLog(config),
+    logPlace: logPlaceOf(config),
     isReplacing: isReplacing(record),
     isRunning: answer !== 'silent',
     sighting,
   };
+}
+
+function logPlaceOf(config: ServerConfig): InstalledServer['logPlace'] {
+  if (isEtcd(config.consensus)) return 'etcd';
+  return hasSharedLog(config) ? 'plugIn' : 'disk';
 }
 
 const isHalfRestored = (data: string): boolean => [restoringPath(data), carriedBackupPath(data)].some(existsSync);
@@ -106,6 +111,18 @@ export async function moveDataAside({ path, keepsSavedData }: MoveAsideStep): Pr
     await rename(part, join(aside, basename(part)));
     print(plain(`Moved ${part} into ${aside}`));
   }
+}
+
+/** Configures a stopped server to store its log on disk. The former configuration is kept, and so is the log in etcd. */
+export async function leaveEtcd(path: string): Promise<void> {
+  const text = await readText(path, fileKinds.configuration);
+  const { mode } = await stat(path);
+  const former = `${path}.former-${runtime.now().toFixed(0)}`;
+  await writeNew(former, text, mode);
+  const document = parseDocument(text);
+  document.delete('consensus');
+  await replaceFile(path, document.toString({ lineWidth: 0 }), mode);
+  print(plain(`Removed \`consensus\` from ${path}. The former configuration is in ${former}`));
 }
 
 /**

@@ -176,22 +176,41 @@ it('waits until a single server has stopped, and saves its data before it grows'
   ]);
 });
 
-it('says beforehand how a single server on etcd keeps its data, and starts nothing without that', async () => {
-  class OnEtcd extends FakeMachine {
-    override async inspect(): Promise<MachineFacts> {
-      const facts = await super.inspect();
-      return { ...facts, servers: facts.servers.map((server) => ({ ...server, hasLocalLog: false })) };
-    }
-  }
+const flags: Partial<Host>[] = [{}, { hasBackup: true }, { isLossConfirmed: true }];
+
+/** What the command does on a single server with a shared log before the vendor accepts, and once the server has stopped. */
+async function growFrom(
+  sharedLog: 'etcd' | 'plugIn',
+  given: Partial<Host>,
+): Promise<Record<'before' | 'after', string[]>> {
   const single = await machine(1);
   await licensed(single);
-  const first = command(single, [1, 2, 3], OnEtcd);
-  const others = [command(await machine(2), [1, 2, 3]), command(await machine(3), [1, 2, 3])];
-  expect((await round(first, ...others))[0]).toBe('leaveSharedLog');
+  Object.assign(single, given);
+  single.server!.sharedLog = sharedLog;
+  const before = await round(command(single, [1, 2, 3]));
+  await round(command(await machine(2), [1, 2, 3]), command(await machine(3), [1, 2, 3]));
   await vendor.accept(false);
-  if (single.server !== undefined) single.server.isRunning = false;
-  expect(await round(command(single, [1, 2, 3], OnEtcd))).toEqual(expect.arrayContaining(['leaveSharedLog']));
-  expect(single.server?.isRunning).toBe(false);
+  single.server!.isRunning = false;
+  return { before, after: await round(command(single, [1, 2, 3])) };
+}
+
+it.for(flags)("carries a single server's data over from etcd, given %o", async (given) => {
+  const { before, after } = await growFrom('etcd', given);
+  expect(before.slice(0, 2)).toEqual(['carriesOver', 'leavesEtcd']);
+  expect(after.slice(2, -1)).toEqual([
+    'saveOwnData',
+    'moveDataAside',
+    'leaveEtcd',
+    'configure',
+    'restoreOwnData',
+    'start',
+  ]);
+});
+
+it.for(flags)("changes nothing while a single server's log is in a plug-in engine, given %o", async (given) => {
+  const { before, after } = await growFrom('plugIn', given);
+  expect(before[0]).toBe('leavePlugInLog');
+  expect(after).toEqual(['leavePlugInLog']);
 });
 
 const orders = [

@@ -31,6 +31,7 @@ export interface Machine {
   stopService(path: string): Promise<void>;
   saveOwnData(path: string): Promise<void>;
   moveDataAside(step: MoveAsideStep): Promise<void>;
+  leaveEtcd(path: string): Promise<void>;
   /** Resolves to the path of the configuration. */
   configure(step: ConfigureStep, acceptance: Acceptance): Promise<string>;
   restoreBackup(path: string): Promise<void>;
@@ -145,6 +146,7 @@ export class ServerReplacement {
           return undefined;
         case 'stopService':
         case 'saveOwnData':
+        case 'leaveEtcd':
           await machine[step.kind](step.path);
           break;
         case 'moveDataAside':

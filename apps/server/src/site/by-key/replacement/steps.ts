@@ -9,8 +9,10 @@ export type Advice =
   | { readonly kind: 'newLedger'; readonly after: 'singleServer' | 'triad'; readonly hasBackup: boolean }
   /** The single server is one of the three, and brings its data. */
   | { readonly kind: 'carriesOver'; readonly from: string }
-  /** This machine's single server has its log in a service such as etcd, which the new machines don't know. */
-  | { readonly kind: 'leaveSharedLog' }
+  /** This machine's single server has its log in etcd, which the new machines don't know. */
+  | { readonly kind: 'leavesEtcd' }
+  /** This machine's single server has its log in a plug-in engine, so the administrator must make the backup. */
+  | { readonly kind: 'leavePlugInLog' }
   /** No ledger forms without a backup or `--yes`. With `isOldMachine`, only a backup on this machine helps. */
   | { readonly kind: 'backupOrLoss'; readonly isOldMachine: boolean }
   | { readonly kind: 'backupUnused' }
@@ -72,6 +74,8 @@ export type Step =
   /** Makes a backup of this machine's stopped single server. */
   | { readonly kind: 'saveOwnData'; readonly path: string }
   | MoveAsideStep
+  /** Removes `consensus` from the configuration of this machine's stopped single server. */
+  | { readonly kind: 'leaveEtcd'; readonly path: string }
   | ConfigureStep
   /** These act on the configuration that the plan has written, or else on `path`. */
   | { readonly kind: 'restoreBackup' | 'restoreOwnData' | 'start'; readonly path: string | undefined }

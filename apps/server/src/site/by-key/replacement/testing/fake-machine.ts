@@ -55,6 +55,7 @@ export class FakeMachine implements Machine {
       'stopService',
       'saveOwnData',
       'moveDataAside',
+      'leaveEtcd',
       'configure',
       'restoreBackup',
       'restoreOwnData',
@@ -91,7 +92,7 @@ export class FakeMachine implements Machine {
         storedInstance: this.#around.site.storedInstanceOf(this.#host),
         isHalfRestored: server.hasSavedData === true,
         hasSavedData: server.hasSavedData === true,
-        hasLocalLog: true,
+        logPlace: server.sharedLog ?? 'disk',
         isReplacing: server.isReplacing,
         isRunning: server.isRunning,
         sighting: this.#around.site.sightingAt(address),
@@ -150,11 +151,17 @@ export class FakeMachine implements Machine {
     if (!keepsSavedData) server.hasSavedData = false;
   }
 
+  async leaveEtcd(path: string): Promise<void> {
+    this.#stoppedServer('leaveEtcd', path).sharedLog = undefined;
+  }
+
   async configure({ path = ownPath, licenseText }: ConfigureStep): Promise<string> {
     this.#begin('configure', path);
     const { server } = this.#host;
     if (server?.isRunning === true || server?.ledger !== undefined)
       throw new Violation('A server that runs or has a log has got another license file.');
+    if (server?.sharedLog !== undefined)
+      throw new Violation('A server has got another license file for its shared log.');
     this.#host.server = {
       ...server,
       file: fileOf(licenseText),
@@ -188,7 +195,7 @@ export class FakeMachine implements Machine {
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
     const state = { hasLedger: true, isHalfRestored: false, isReplacing: false, isRunning, sighting: undefined };
-    const files = { hasSavedData: false, hasLocalLog: true, storedInstance: undefined };
+    const files = { hasSavedData: false, logPlace: 'disk' as const, storedInstance: undefined };
     return [{ path: foreignPath, address, license, licenseText: 'globex', ...files, ...state }];
   }
 

@@ -36,6 +36,8 @@ export interface Server {
   ledger: Ledger | undefined;
   /** The data of a single server that `lic setup` has saved, and not yet restored. */
   hasSavedData?: boolean;
+  /** The service that has the log of a single server. */
+  sharedLog?: 'etcd' | 'plugIn' | undefined;
   isRunning: boolean;
   isReplacing: boolean;
 }
