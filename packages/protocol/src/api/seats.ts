@@ -51,7 +51,8 @@ export const seatVerbs = {
     output: heldSchema,
   },
   renew: {
-    description: "Renews the lease on a checkout's seats. After ENDED, stop using them and check in",
+    description:
+      "Renews the lease on a checkout's seats, while it still runs. After ENDED, stop using them and check in",
     input: z.strictObject({ key }),
     output: heldSchema,
   },

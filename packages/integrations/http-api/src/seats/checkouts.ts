@@ -23,10 +23,13 @@ export async function checkout(server: Conversation, request: SeatRequest<'check
   return held;
 }
 
-/** Extends the lease, if all seats of the checkout are still there. */
+/**
+ * Extends the lease, if all seats of the checkout are still there. Only a holder renews, so that also applies to seats
+ * whose feature is not open (guarantee M5 Recovery).
+ */
 export async function renew(server: Conversation, { key }: SeatRequest<'renew'>): Promise<Held> {
   const found = await find(server, key);
-  return 'place' in found ? wait(server, key, found) : found;
+  return 'place' in found ? wait(server, key, found) : heldOf(found.grants, found);
 }
 
 async function take(server: Conversation, request: SeatRequest<'checkout'>, features: number): Promise<Held | Queued> {
@@ -40,18 +43,21 @@ async function take(server: Conversation, request: SeatRequest<'checkout'>, feat
   } else if (reply.code === 'ENDED') throw ended(reply);
   else if (reply.code !== 'SUPERSEDED') throw errorOf(reply);
   // The checkout was renewed before, or a part of it has ended. Only a resume shows which seats it holds.
-  return find(server, request.key);
+  const found = await find(server, request.key);
+  if ('place' in found) return found;
+  if (found.grants.some(({ notOpen }) => notOpen)) throw notOpenYet();
+  return heldOf(found.grants, found);
 }
 
 /** Resumes the session of a key, and returns its seats or its queue entry. */
-async function find(server: Conversation, key: string): Promise<Held | Queued> {
+async function find(server: Conversation, key: string): Promise<Resumed | Queued> {
   const reply = await resume(server, key);
   if (reply.t === 'error') throw ended(reply);
   const { grants, queue, epoch } = reply;
   if (queue[0] !== undefined) return { epoch, place: queue[0] };
   const end = grants.find(({ ending }) => ending !== undefined)?.ending ?? reply.ended[0];
   if (end !== undefined || grants.length === 0) throw ended(end ?? {});
-  return heldOf(grants, reply);
+  return reply;
 }
 
 /**
@@ -99,6 +105,12 @@ function heldOf(grants: readonly WireGrant[], { leaseExtensionMs = 0 }: Pick<Res
       ({ leaseMs: _lease, reclaim: _reclaim, state: _state, checkoutSeq: _seq, notOpen: _notOpen, ...grant }) => grant,
     ),
   };
+}
+
+/** The caller may never have got these seats, and the lost servers may have given them away (guarantee M5 Recovery). */
+function notOpenYet(): LicError {
+  const message = 'The servers were recovered, and answer this request once its feature opens. Retry the request.';
+  return new LicError('BUSY', message, { retryable: true, details: { reason: 'NOT_OPEN_YET' } });
 }
 
 function ended({ reason, note }: Partial<NonNullable<WireGrant['ending']>>): LicError {

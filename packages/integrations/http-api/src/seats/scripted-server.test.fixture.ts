@@ -58,3 +58,15 @@ export const holding: Script = {
   },
   goodbye: { t: 'done', id: 2, seq: 2, epoch: 2 },
 };
+
+/** A recovered server at which each key holds a seat of a feature that is not open yet. */
+export const holdingClosed: Script = {
+  resume: (message) => ({
+    t: 'resumed',
+    id: message.t === 'resume' ? message.id : 0,
+    epoch: 2,
+    grants: [{ ...grant, reclaim: 'lease', state: 'active', notOpen: true }],
+    queue: [],
+    ended: [],
+  }),
+};

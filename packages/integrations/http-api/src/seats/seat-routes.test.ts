@@ -2,7 +2,7 @@ import type { Connection } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { httpTiming } from '../timing.ts';
-import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';
+import { holding, holdingClosed, queueing, serverWith } from './scripted-server.test.fixture.ts';
 
 // Tests that need virtual time, or a server that stops responding. The tests of `lic serve` use real servers.
 
@@ -54,6 +54,18 @@ it('repeats a request whose answer was outdated, without the caller', async () =
   const renew = (first: ServerMessage) => serverWith({}, [first, resumed]).post('renew');
   expect(await renew({ ...busy, details: { reason: 'OUTDATED' } })).toMatchObject({ status: 200 });
   expect(await renew(busy)).toMatchObject({ status: 429 });
+});
+
+it('after a recovery, renews a seat whose feature is not open, but does not hand it to a repeated checkout', async () => {
+  const superseded = { t: 'error', id: 1, code: 'SUPERSEDED', message: '', retryable: false } as const;
+  const { checkout, post, seen } = serverWith({ checkout: superseded, ...holdingClosed });
+  const { status, body } = await checkout();
+  expect([status, JSON.parse(body.toString())]).toMatchObject([
+    429,
+    { code: 'BUSY', retryable: true, details: { reason: 'NOT_OPEN_YET' } },
+  ]);
+  expect(seen.messages.map(({ t }) => t)).toEqual(['hello', 'checkout', 'resume']);
+  expect(await post('renew')).toMatchObject({ status: 200 });
 });
 
 it('does not blame an election if another instance may have the seats', async () => {
