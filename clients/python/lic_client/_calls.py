@@ -144,12 +144,11 @@ class Calls:
         self.unsent.append(call)
         self.awaited[call] = None
 
-    def take_unsent(self) -> Call:
-        call = self.unsent.popleft()
+    def take_unsent(self, call: Call) -> None:
+        self.unsent.remove(call)
         self._discount_own_queue(call)
         if not call.was_sent:
             call.sent_at, call.order = self._clock().monotonic, next(self._orders)
-        return call
 
     def finish(self, call: Call, result: Message | LicenseError) -> None:
         self.awaited.pop(call, None)
@@ -255,6 +254,9 @@ class Calls:
 
     def resumed(self, answer: Message) -> None:
         """The answer lists everything that still exists."""
+        for holding in self.holdings.staying_lost(answer["grants"]):
+            holding.end("reclaimed")
+            self.release(holding, Call({}))
         self.holdings.new_lease()
         origin = self._origin_of(answer)
         kept = {grant["id"] for grant in answer["grants"] if self.holdings.listed(grant, origin)}

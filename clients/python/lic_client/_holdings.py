@@ -73,6 +73,11 @@ class Holdings:
         holding.grant = {**holding.grant, "leaseMs": min(holding.grant["leaseMs"], grant["leaseMs"])}
         return True
 
+    def staying_lost(self, listed: list[Message]) -> list[Holding]:
+        """The lost grants whose seats other servers may have given away before a recovery (guarantee M5 Recovery)."""
+        closed = {grant["id"] for grant in listed if grant.get("notOpen") and grant["state"] == "active"}
+        return [one for grant, one in self.by_id.items() if grant in closed and not (one.ended or one.is_confirmed)]
+
     def review(self) -> list[Holding]:
         """Ends the grants that no license covers any more, and returns them."""
         held = self._held

@@ -175,8 +175,8 @@ class Session:
             if not request.is_out:
                 yield self._next_copy(request, now)
                 self._last_repeat_id = self._last_id
-        while self.calls.unsent and not self._is_opening and self._unanswered.admits(self.calls.unsent[0]):
-            call = self.calls.take_unsent()
+        while not self._is_opening and (call := self._unanswered.next_of(self.calls.unsent)):
+            self.calls.take_unsent(call)
             if self._epoch == 0 and call.body["t"] == "goodbye":
                 self.calls.finish(call, {})
             else:
@@ -272,10 +272,13 @@ class Session:
 
     def _confirm(self, answer: Message, sent: Instant) -> None:
         self._pause_s, self.round_trip_s = PAUSE_S_MIN, self._clock().monotonic - sent.monotonic
-        oldest = (next(iter(self._sent.values()), None), self._heartbeat)
-        self.waiting_since = min((one.at.monotonic for one in oldest if one), default=math.inf)
+        self._update_waiting()
         if answer["t"] not in ("denied", "error", "returned", "presented", "statusAnswer"):
             self.calls.holdings.lease.confirm(sent, answer.get("leaseExtensionMs", 0) / 1000)
+
+    def _update_waiting(self) -> None:
+        oldest = (next(iter(self._sent.values()), None), self._heartbeat)
+        self.waiting_since = min((one.at.monotonic for one in oldest if one), default=math.inf)
 
     def _refused(self, error: Message, sent: _Sent) -> None:
         code, request = error["code"], sent.request
@@ -284,6 +287,9 @@ class Session:
         is_about_session = code in ("ENDED", "SUPERSEDED", "UNKNOWN_SESSION")
         if request is not None:
             request.is_out = False
+        if error.get("details", {}).get("reason") == "NOT_OPEN_YET":
+            # Only the leader withholds an answer, so a search for another server would not help.
+            self._update_waiting()
         if error["retryable"]:
             self._postpone(error)
         elif request is None or (is_about_session and self._epoch == 0):

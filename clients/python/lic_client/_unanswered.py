@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Iterable
+
 from ._calls import Call
 from ._encoding import Message
 
@@ -31,15 +33,21 @@ class Unanswered:
         """The lowest number without an answer."""
         return next((request.seq for request in self.requests if request.seq), self.next_seq)
 
-    def admits(self, call: Call) -> bool:
-        """Whether the call may be sent before these requests are answered."""
+    def next_of(self, unsent: Iterable[Call]) -> Call | None:
+        """The first call that may be sent before these requests are answered."""
         if len(self.requests) >= IN_FLIGHT_MAX:
-            return False
-        if call.body["t"] == "return":
-            # It has no number, so it could take effect before the request that it undoes.
-            return all(request.call.return_id != call.return_id for request in self.requests)
-        # The client stops after its goodbye, and could not repeat a request that no number puts before it.
-        return call.body["t"] != "goodbye" or all(request.seq for request in self.requests)
+            return None
+        for at, call in enumerate(unsent):
+            if call.body["t"] == "goodbye":
+                # The client stops after its goodbye, and could not repeat a request that no number puts before it.
+                return call if at == 0 and all(request.seq for request in self.requests) else None
+            if not self._could_overtake(call):
+                return call
+        return None
+
+    def _could_overtake(self, call: Call) -> bool:
+        """A return has no number, so it could take effect before the request that it undoes."""
+        return call.body["t"] == "return" and any(one.call.return_id == call.return_id for one in self.requests)
 
     def add(self, call: Call, fields: Message, now: float) -> Pending:
         request = Pending(call, fields, self.next_seq if call.needs_session else 0, now)

@@ -250,8 +250,12 @@ static void resume_holding(const struct calls *calls, struct holding *holding, c
   // A grant that still awaits its first check keeps the license that its answer has named.
   holding->origin =
       origin_of(calls->holdings->issuer, holding->cover.license == NULL ? holding->origin.license_hash : NULL);
-  holding->lease_ms = lesser(holding->lease_ms, json_whole(grant, "leaseMs"));
   note_ending(holding, grant);
+  // Before a recovery, other servers may have given the seats of a lost grant away (guarantee M5 Recovery).
+  if (json_is_true(grant, "notOpen") && !term_lasts(holding_term(holding), calls->clock->now)) {
+    holding_end(holding, "reclaimed", NULL);
+  }
+  holding->lease_ms = lesser(holding->lease_ms, json_whole(grant, "leaseMs"));
 }
 
 static void resume_queued(struct calls *calls, struct call *call, const struct json *answer) {

@@ -158,7 +158,9 @@ static void receive_error(struct session *session, struct call *call, const stru
   bool is_superseded = json_is(error, "code", "SUPERSEDED");
   bool is_about_session = is_superseded || json_is(error, "code", "ENDED") || json_is(error, "code", "UNKNOWN_SESSION");
   if (json_is_true(error, "retryable")) {
-    if (call != NULL) repeat_from(call);
+    // A request whose answer is withheld has been executed, so the later ones skip no number.
+    bool is_withheld = json_is(json_member(error, "details"), "reason", "NOT_OPEN_YET");
+    if (call != NULL && !is_withheld) repeat_from(call);
     postpone(session, error);
   } else if (call == NULL || (is_about_session && session->state.epoch == 0)) {
     session_restart(session, json_text_or(error, "reason", is_superseded ? "superseded" : "reclaimed"));

@@ -9,6 +9,7 @@ import { numbersOf, type Request } from './calls/request-queue.ts';
 import type { SessionlessRequests } from './calls/sessionless-requests.ts';
 import type { Entropy } from './entropy.ts';
 import { type AnswerCheck, isSameGrant, recheckHoldings } from './grants/grant-checks.ts';
+import type { Holding } from './grants/holding.ts';
 import type { Clocks, LinkId } from './inputs.ts';
 import type { ReconnectDelay } from './servers/reconnect-delay.ts';
 import type { ServerLink, ServerLinks } from './servers/server-links.ts';
@@ -282,7 +283,8 @@ function handleResumed(context: HandlerContext, link: ServerLink, message: Messa
   for (const holding of session.holdings.all()) {
     const listed = existing.get(holding.id);
     if (listed === undefined) session.holdings.end(holding, reasons.get(holding.id) ?? 'reclaimed');
-    else if (!isSameGrant(listed, holding)) session.holdings.end(holding, 'reclaimed');
+    else if (!isSameGrant(listed, holding) || staysLost(context, listed, holding))
+      session.holdings.end(holding, 'reclaimed');
   }
   recheckSession(session, link);
   session.holdings.forgetExtension();
@@ -309,6 +311,11 @@ function handleResumed(context: HandlerContext, link: ServerLink, message: Messa
     checkouts.queued(place.checkoutSeq, request, place, session, clocks.monotonicMs);
   }
   checkouts.requeueMissing(new Set(message.queue.map(({ checkoutSeq }) => checkoutSeq)), session, clocks.monotonicMs);
+}
+
+/** A recovered server can't restore a lost grant, because the lost servers may have given its seats away (M5). */
+function staysLost({ session, clocks }: HandlerContext, listed: WireGrant, holding: Holding): boolean {
+  return listed.notOpen === true && listed.state === 'active' && !session.holdings.holds(holding, clocks);
 }
 
 /** Handles a grant that the servers are ending: the client stops holding it, then acknowledges. */
@@ -366,6 +373,7 @@ function handleError(context: HandlerContext, link: ServerLink, message: ErrorMe
       break;
     case 'BUSY':
       request.busyCount += 1;
+      request.isWithheld = message.details?.reason === 'NOT_OPEN_YET';
       session.requests.repeat(
         request,
         nowMs + busyBackoffMs(request.busyCount, context.repeatAfterMs, context.entropy),

@@ -29,6 +29,8 @@ export interface Request {
   turnMs: number;
   /** The number of consecutive `BUSY` answers. */
   busyCount: number;
+  /** Whether the servers have executed it, and withhold the answer. Then later requests skip no number. */
+  isWithheld: boolean;
   /** The last refusal of a server. */
   refusal: { readonly code: string; readonly message: string } | null;
 }
@@ -173,15 +175,15 @@ export class RequestQueue {
   }
 
   /**
-   * Sends what may be sent now, in the order of numbers. A postponed request delays those after it. The session's first
-   * request delays all others, since its answer has the epoch.
+   * Sends what may be sent now, in the order of numbers. A postponed request delays those after it, unless only its
+   * answer is withheld. The session's first request delays all others, since its answer has the epoch.
    */
   flush(nowMs: number, envelope: Envelope, nextId: () => number, send: (message: SessionMessage) => void): void {
     if (this.#outCount < this.#unanswered.length) {
       for (const request of this.#unanswered) {
         if (request.isOut) continue;
-        if (request.notBeforeMs > nowMs) return;
-        this.#send(request, nowMs, envelope, nextId(), send);
+        if (request.notBeforeMs <= nowMs) this.#send(request, nowMs, envelope, nextId(), send);
+        else if (!request.isWithheld) return;
       }
     }
     while (this.#fresh.length > 0 && !this.isOpening && this.#unanswered.length < requestsInFlightMax) {
@@ -199,7 +201,13 @@ export class RequestQueue {
   /** When a postponed request may be repeated, monotonic ms. */
   nextRepeatMs(): number {
     if (this.#outCount === this.#unanswered.length) return Infinity;
-    return this.#unanswered.find(({ isOut }) => !isOut)?.notBeforeMs ?? Infinity;
+    let nextMs = Infinity;
+    for (const { isOut, isWithheld, notBeforeMs } of this.#unanswered) {
+      if (isOut) continue;
+      nextMs = Math.min(nextMs, notBeforeMs);
+      if (!isWithheld) break;
+    }
+    return nextMs;
   }
 
   /** The lowest sequence number that is unanswered, or the next unused one if all are answered. */
@@ -227,7 +235,18 @@ export class RequestQueue {
 }
 
 function newRequest(body: RequestBody, call: CallId | null, seq: number): Request {
-  return { body, call, seq, copies: [], isOut: false, notBeforeMs: 0, turnMs: -Infinity, busyCount: 0, refusal: null };
+  return {
+    body,
+    call,
+    seq,
+    copies: [],
+    isOut: false,
+    notBeforeMs: 0,
+    turnMs: -Infinity,
+    busyCount: 0,
+    isWithheld: false,
+    refusal: null,
+  };
 }
 
 /** How many sequence numbers a request takes: a checkout takes one for each feature. */

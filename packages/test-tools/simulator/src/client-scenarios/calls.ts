@@ -60,6 +60,26 @@ const denied = (code: string): Steps =>
 /** The rules of docs/reference/client-calls.md. The client has the option `retake`. */
 export const callScenarios: readonly Scenario[] = [
   {
+    name: 'a lost seat whose feature is not open is given back, and taken again once the feature opens',
+    guarantees: ['I3', 'L4'],
+    steps: [
+      holding(),
+      kill(1),
+      event('a', 'lost', leaseMs + 1_000),
+      resumes(2, [grant(1, { notOpen: true })]),
+      answer(2, 'checkin', { t: 'done', id: '$it.id', seq: '$it.seq', epoch: 2 }),
+      start('leader2'),
+      expect({ t: 'checkin', grant: 'g1' }, { withinMs: 30_000 }),
+      expect(anyCheckout, { as: 'again' }),
+      denied('NOT_OPEN_YET'),
+      wait(retryMs - 1_000),
+      holds('a', false),
+      expect(anyCheckout, { as: 'again', withinMs: retryMs }),
+      granted('again', grant(2, { checkoutSeq: '$again.seq' }), { epoch: 2 }),
+      event('a', 'resumed'),
+    ],
+  },
+  {
     name: 'the features come from the verified license, without a checkout',
     guarantees: [],
     steps: [

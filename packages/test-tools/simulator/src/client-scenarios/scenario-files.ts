@@ -6,6 +6,7 @@ import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { oneAddressScenarios } from './one-address.ts';
 import { ordinaryDayScenarios } from './ordinary-days.ts';
+import { recoveryScenarios } from './recovery.ts';
 import { requestScenarios, schedulerScenarios } from './requests.ts';
 import { slowReturnScenarios } from './slow-return.ts';
 import { type Scenario, type Steps, wait } from './steps.ts';
@@ -19,6 +20,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...requestScenarios,
     ...leaseScenarios,
     ...failoverScenarios,
+    ...recoveryScenarios,
     ...oneAddressScenarios,
     ...ordinaryDayScenarios,
     ...slowReturnScenarios,

@@ -61,3 +61,19 @@ it.for([
     expect([...ledgerOf(survivor).grants()].filter(({ feature }) => feature === 'compare')).toEqual([]);
   },
 );
+
+it('a lost seat is not resumed after the lost servers have given it away', { tags: 'slow' }, async () => {
+  const cluster = await Cluster.start({ features });
+  const survivor = await cluster.leader();
+  const lost = cluster.servers.filter((server) => server !== survivor);
+  const lapsed = await cluster.during(cluster.client({ host: 'ann' }).checkout('compare'));
+  cluster.network.partition([survivor.name, 'ann'], [...lost.map(({ name }) => name), 'bob']);
+  await cluster.run(100_000);
+  const held = await cluster.during(cluster.client({ host: 'bob' }).checkout('compare'));
+  for (const server of lost) server.kill();
+  await (await cluster.link(survivor)).admin(survivor.adminToken, { verb: 'recover' });
+  await cluster.run(20_000);
+
+  expect([lapsed.state, held.holds]).toEqual(['ended', true]);
+  expect([...ledgerOf(survivor).grants()]).toEqual([]);
+});

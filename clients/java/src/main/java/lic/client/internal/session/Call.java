@@ -172,6 +172,15 @@ public final class Call {
         Type.CANCEL, JsonObject.EMPTY.with("checkoutSeq", checkoutSeq), List.of(), 0, 0);
   }
 
+  /** The id of its borrow or consumption, which a return names. Null if it has neither. */
+  String returnId() {
+    return switch (type) {
+      case BORROW, RETURN -> fields.text("borrow");
+      case CONSUME -> fields.text("consumption");
+      default -> null;
+    };
+  }
+
   /** Makes the call fail as soon as a connection to every address has failed. */
   public Call failingFast() {
     failsFast = true;

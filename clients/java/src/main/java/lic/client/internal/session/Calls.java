@@ -122,9 +122,7 @@ final class Calls {
       holdings.countUnits(call.units, -1);
     }
     if (call.wasSent && (call.type == Call.Type.CONSUME || call.type == Call.Type.BORROW)) {
-      unsent.add(
-          Call.giveBack(
-              call.fields.text(call.type == Call.Type.BORROW ? "borrow" : "consumption"), 0));
+      unsent.add(Call.giveBack(call.returnId(), 0));
     }
     for (var entry : queued.entrySet()) {
       if (entry.getValue() == call) {
@@ -230,6 +228,7 @@ final class Calls {
   /** The answer lists everything that still exists. */
   void resumed(Body.Resumed answer, Issuer issuer, Moment now) {
     releaseWait.serverAnswered();
+    holdings.endStayingLost(answer, now).forEach(this::release);
     holdings.keepListed(answer);
     recheck(issuer, now);
     for (Grant grant : answer.grants()) {

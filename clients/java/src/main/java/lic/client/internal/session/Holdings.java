@@ -81,6 +81,22 @@ final class Holdings {
     }
   }
 
+  /**
+   * Ends the lost grants whose seats other servers may have given away before a recovery, and
+   * returns them (guarantee M5 Recovery).
+   */
+  List<Holding> endStayingLost(Body.Resumed answer, Moment now) {
+    var lost = new ArrayList<Holding>();
+    for (Grant grant : answer.grants()) {
+      Holding holding = grant.notOpen() && grant.ending() == null ? byId.get(grant.id()) : null;
+      if (holding != null && holding.state(now) == Seat.State.LOST) {
+        holding.end(new Seat.End("reclaimed", ""));
+        lost.add(holding);
+      }
+    }
+    return lost;
+  }
+
   /** Ends the grants that a resume does not list as they were granted. */
   void keepListed(Body.Resumed answer) {
     var listed = new HashMap<String, Grant>();

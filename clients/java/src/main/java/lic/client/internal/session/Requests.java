@@ -1,6 +1,7 @@
 package lic.client.internal.session;
 
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.time.Moment;
@@ -51,19 +52,52 @@ final class Requests {
     return nextSeq == 1;
   }
 
-  /**
-   * Whether a call may be sent behind the unanswered requests. The first request of a session goes
-   * alone, because its answer has the epoch. Returns don't mix with numbered requests, because a
-   * return could overtake the borrow or consumption that it undoes.
-   */
-  boolean admits(Call call) {
-    Pending oldest = oldest();
-    if (oldest == null) {
-      return true;
+  /** The numbered request that has waited longest. Null if there is none. */
+  Pending oldestNumbered() {
+    return unanswered.stream().filter(request -> request.seq > 0).findFirst().orElse(null);
+  }
+
+  /** The lowest number that has no answer. */
+  long awaitedSeq() {
+    Pending oldest = oldestNumbered();
+    return oldest == null ? nextSeq : oldest.seq;
+  }
+
+  /** The request whose unanswered copy was sent first. Null if there is none. */
+  Pending oldestInFlight() {
+    Pending oldest = null;
+    for (Pending request : unanswered) {
+      if (request.sent != null && (oldest == null || request.id < oldest.id)) {
+        oldest = request;
+      }
     }
-    return call.type.isNumbered()
-        ? oldest.seq > 1 && nextSeq - oldest.seq < IN_FLIGHT_MAX
-        : oldest.seq == 0 && unanswered.size() < IN_FLIGHT_MAX;
+    return oldest;
+  }
+
+  /** The first call that may be sent behind the unanswered requests, or null. */
+  Call nextOf(Deque<Call> unsent) {
+    // The first request of a session goes alone, because its answer has the epoch.
+    boolean isOpening = !isUnused() && awaitedSeq() == 1;
+    if (isOpening || unanswered.size() >= IN_FLIGHT_MAX) {
+      return null;
+    }
+    for (Call call : unsent) {
+      if (call.type == Call.Type.GOODBYE) {
+        // The client stops after it, and could not repeat a request that no number puts before it.
+        boolean areAllNumbered = unanswered.stream().allMatch(request -> request.seq > 0);
+        return call == unsent.peek() && areAllNumbered ? call : null;
+      }
+      if (!couldOvertake(call)) {
+        return call.type.isNumbered() && nextSeq - awaitedSeq() >= IN_FLIGHT_MAX ? null : call;
+      }
+    }
+    return null;
+  }
+
+  /** A return has no number, so it could take effect before the request that it undoes. */
+  private boolean couldOvertake(Call call) {
+    return call.type == Call.Type.RETURN
+        && unanswered.stream().anyMatch(request -> call.returnId().equals(request.call.returnId()));
   }
 
   /** Numbers a call that is about to be sent. A checkout takes one number for each feature. */
@@ -73,13 +107,9 @@ final class Requests {
     nextSeq += isNumbered ? Math.max(1, call.wanted.size()) : 0;
   }
 
-  /** The requests that need a copy. They are always the newest ones. */
+  /** The requests that need a copy. */
   List<Pending> due() {
-    int from = unanswered.size();
-    while (from > 0 && unanswered.get(from - 1).sent == null) {
-      from--;
-    }
-    return unanswered.subList(from, unanswered.size());
+    return unanswered.stream().filter(request -> request.sent == null).toList();
   }
 
   /** The request that waits for the answer with this id, or null. */

@@ -134,7 +134,7 @@ final class Session {
    * may have forgotten it, and would carry it out a second time.
    */
   boolean restartIfStale(Moment now) {
-    Pending first = needsResume() ? null : requests.oldest();
+    Pending first = needsResume() ? null : requests.oldestNumbered();
     boolean isStale =
         first != null
             && first.seq == 1
@@ -208,7 +208,7 @@ final class Session {
   }
 
   private Pending oldestInFlight() {
-    Pending oldest = needsResume() ? resume : requests.oldest();
+    Pending oldest = needsResume() ? resume : requests.oldestInFlight();
     return oldest == null || oldest.sent == null ? null : oldest;
   }
 
@@ -229,8 +229,11 @@ final class Session {
   }
 
   private List<Pending> dueRequests(Moment now) {
-    while (!calls.unsent.isEmpty() && requests.admits(calls.unsent.peek())) {
-      begin(calls.unsent.remove(), now);
+    Call call = requests.nextOf(calls.unsent);
+    while (call != null) {
+      calls.unsent.remove(call);
+      begin(call, now);
+      call = requests.nextOf(calls.unsent);
     }
     return requests.due();
   }
@@ -243,7 +246,7 @@ final class Session {
       head = head.with("session", id).with("attempt", ++request.attempt).with("epoch", epoch);
     }
     if (request.seq > 0) {
-      head = head.with("seq", request.seq).with("awaited", requests.oldest().seq);
+      head = head.with("seq", request.seq).with("awaited", requests.awaitedSeq());
       boolean isCheckout = request.call.type == Call.Type.CHECKOUT;
       head = head.with("booking", isCheckout ? identity.booking() : null);
     }
@@ -325,7 +328,11 @@ final class Session {
     String code = refusal.code();
     isStoreFull = "STORE_FULL".equals(refusal.details().value("reason"));
     boolean isAboutSession = Set.of("ENDED", "SUPERSEDED", "UNKNOWN_SESSION").contains(code);
-    if (refusal.isRetryable()) {
+    if (code.equals("BUSY") && "NOT_OPEN_YET".equals(refusal.details().value("reason"))) {
+      // Only the answer is withheld. The request has been executed, so later ones skip no number.
+      request.sent = null;
+      postpone(code, now);
+    } else if (refusal.isRetryable()) {
       repeatLater(request, code, now);
     } else if (needsResume() || isAboutSession && epoch == 0) {
       restart(
@@ -339,7 +346,7 @@ final class Session {
         calls.askAgain(request.call, now);
       }
       unbind();
-    } else if (request.seq > requests.oldest().seq) {
+    } else if (request.seq > requests.awaitedSeq()) {
       // It may only have come too early. A real refusal is given again.
       repeatLater(request, "BUSY", now);
     } else {
