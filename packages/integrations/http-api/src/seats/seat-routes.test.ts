@@ -56,7 +56,7 @@ it('repeats a request whose answer was outdated, without the caller', async () =
   expect(await renew(busy)).toMatchObject({ status: 429 });
 });
 
-it('after a recovery, renews a seat whose feature is not open, but does not hand it to a repeated checkout', async () => {
+it('renews a seat whose feature is not open, but does not hand it to a repeated checkout', async () => {
   const superseded = { t: 'error', id: 1, code: 'SUPERSEDED', message: '', retryable: false } as const;
   const { checkout, post, seen } = serverWith({ checkout: superseded, ...holdingClosed });
   const { status, body } = await checkout();
