@@ -139,7 +139,7 @@ export {
   verifyLoggedLicenses,
 } from './license/verify-license-set.ts';
 export { parseAddressRanges } from './policy/address-ranges.ts';
-export { keepsCase, withDefaultCase } from './policy/case-setting.ts';
+export { withDefaultCase } from './policy/case-setting.ts';
 export { isMemberName } from './policy/check-document.ts';
 export { ignoresUserCase, policyLimits, ruleText } from './policy/document.ts';
 export { foldCase } from './policy/fold-case.ts';

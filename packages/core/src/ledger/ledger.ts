@@ -147,7 +147,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   installRefusal(
     texts: Pick<InstallCommand, 'license' | 'others' | 'anyServers'>,
   ): Pick<LicError, 'code' | 'message'> | null;
-  /** The form of a user's name by which seats compare it: without case, unless the policy keeps it. */
+  /** The form of a user's name by which seats compare it: without case, unless the policy keeps it, and without a listed domain. */
   userKey?(user: string): string;
   /** The groups of the policy in force that this user is a member of. */
   groupsOf(user: string): readonly string[];

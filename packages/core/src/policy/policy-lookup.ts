@@ -20,9 +20,9 @@ export class PolicyLookup {
     return this.#document.prices;
   }
 
-  /** The user's name in lower case, if the policy ignores case. */
-  folded(user: string): string {
-    return this.#groups.names.folded(user);
+  /** The user's name without a listed domain, and in lower case if the policy ignores case. */
+  canonical(user: string): string {
+    return this.#groups.names.canonical(user);
   }
 
   /** The same policy with other members of directory groups. */

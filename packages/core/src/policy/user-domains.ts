@@ -1,3 +1,5 @@
+import { foldCase } from './fold-case.ts';
+
 /** Whether a user's name has a domain or a machine in it, as `EXAMPLE\ann` and `ann@example.com` have. */
 export function isQualified(user: string): boolean {
   return user.includes('\\') || user.includes('@');
@@ -8,6 +10,13 @@ export function splitUser(user: string): { readonly login: string; readonly doma
   const [first, second, ...more] = user.split(/[\\@]/);
   if (!first || !second || more.length > 0) return undefined;
   return user.includes('@') ? { login: first, domain: second } : { login: second, domain: first };
+}
+
+/** A name without its domain, if that is among these folded ones. `EXAMPLE\*` stays, since `*` means everybody. */
+export function withoutListedDomain(domains: readonly string[], user: string): string {
+  const parts = domains.length === 0 ? undefined : splitUser(user);
+  const isListed = parts !== undefined && parts.login !== '*' && domains.includes(foldCase(parts.domain));
+  return isListed ? parts.login : user;
 }
 
 /** A name without its prefix, and without its suffix too. `AzureAD\ann@example.com` has both. */

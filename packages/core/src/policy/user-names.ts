@@ -1,6 +1,6 @@
 import { ignoresUserCase, type PolicyDocument } from './document.ts';
 import { foldCase } from './fold-case.ts';
-import { isQualified, splitUser, withoutQualifiers } from './user-domains.ts';
+import { isQualified, withoutListedDomain, withoutQualifiers } from './user-domains.ts';
 
 const none: readonly never[] = [];
 
@@ -29,16 +29,14 @@ export class UserNames {
     return this.#ignoresHostCase ? foldCase(host) : host;
   }
 
-  /** The one name of a person: folded, and without a listed domain. `EXAMPLE\*` stays, since `*` means everybody. */
+  /** The one name of a person: folded, and without a listed domain. */
   canonical(user: string): string {
     return this.folded(this.withoutOwnDomain(user));
   }
 
   /** Like {@link UserNames.canonical}, with the case as it is. */
   withoutOwnDomain(user: string): string {
-    const parts = this.#domains.length === 0 ? undefined : splitUser(user);
-    const isListed = parts !== undefined && parts.login !== '*' && this.#domains.includes(foldCase(parts.domain));
-    return isListed ? parts.login : user;
+    return withoutListedDomain(this.#domains, user);
   }
 
   /** Further names whose exclusions apply to the user. Their other rules do not, since `LAPTOP\ann` need not be Ann. */

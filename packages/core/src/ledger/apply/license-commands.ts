@@ -44,7 +44,7 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
   state.settings = hasMargin ? { ...settings, borrowMarginMs } : settings;
   state.version = command.ledgerVersion;
   state.timeMs = Math.floor(command.at);
-  state.foldsUsers = state.ignoresCase;
+  state.seatNames = state.policyNames;
   state.formedAtMs = state.timeMs;
   state.setLicense(read, command);
   if (state.version >= timeStepsVersion) beginSteps(state);

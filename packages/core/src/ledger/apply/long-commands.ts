@@ -1,9 +1,8 @@
-import { ignoresUserCase } from '../../policy/document.ts';
 import type { LedgerCommand, PolicyCommand } from '../commands/commands.ts';
-import { foldedNamesVersion } from '../contract/ledger-versions.ts';
 import { policyUnder } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
+import { areSameNames, seatNamesUnder } from '../state/seat-names.ts';
 
 /** The records that a command can visit in a small part of a round. */
 export const quickRecordsMax = 2_000;
@@ -16,7 +15,7 @@ export function mayTakeLong(state: LedgerState, command: LedgerCommand): boolean
 function recordsVisited(state: LedgerState, command: LedgerCommand): number {
   switch (command.kind) {
     case 'policy':
-      return state.licensed.length + state.queuedCheckouts.size + (changesCase(state, command) ? regrouped(state) : 0);
+      return state.licensed.length + state.queuedCheckouts.size + (changesNames(state, command) ? regrouped(state) : 0);
     case 'raiseVersion':
       return state.licensed.length + state.queuedCheckouts.size + regrouped(state);
     case 'members':
@@ -31,8 +30,8 @@ function recordsVisited(state: LedgerState, command: LedgerCommand): number {
   }
 }
 
-function changesCase({ version, foldsUsers }: LedgerState, { document, text }: PolicyCommand): boolean {
-  return version >= foldedNamesVersion && foldsUsers !== ignoresUserCase(policyUnder(version, document, text));
+function changesNames({ version, seatNames }: LedgerState, { document, text }: PolicyCommand): boolean {
+  return !areSameNames(seatNames, seatNamesUnder(version, policyUnder(version, document, text)));
 }
 
 function regrouped({ grants, borrows, lingers, namedSeats }: LedgerState): number {

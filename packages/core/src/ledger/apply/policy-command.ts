@@ -42,7 +42,7 @@ function* indexAndCount(state: LedgerState, text: string, json: string): Generat
 /**
  * Replaces the policy. No grant ends: a holder above a new limit keeps its seats and gets no more. Queued checkouts
  * that the policy excludes or makes hopeless are denied. After {@link preparePolicy}, it is O(pools + queue entries),
- * unless it changes `ignoreCase`.
+ * unless it changes `ignoreCase` or `domains`.
  */
 export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
   adopt(state, state.nextPolicy ?? allSteps(preparePolicy(state, command)));

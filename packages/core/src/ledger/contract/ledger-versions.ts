@@ -98,7 +98,7 @@ export const lastingYieldVersion = 16;
 /** The usage record says which request a consumption or a refund belongs to. */
 export const recordedRequestsVersion = 16;
 
-/** User names are compared without case, unless the policy says `ignoreCase: false`. */
+/** User names are compared without case, unless the policy says `ignoreCase: false`. Seats follow its `domains`. */
 export const foldedNamesVersion = 16;
 /** A `max` rule counts a named seat once if its user borrows it, also where several pools could lend the feature. */
 export const namedBorrowsVersion = 16;

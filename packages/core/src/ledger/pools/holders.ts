@@ -1,8 +1,8 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { SharingField } from '../../license/sharing.ts';
-import { foldCase } from '../../policy/fold-case.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';
+import { seatName } from '../state/seat-names.ts';
 import type { Claim, Claimant } from './claims.ts';
 
 /**
@@ -22,12 +22,12 @@ export function holderKey(pool: Pool, claim: Claimant): string | undefined {
 }
 
 /** The form of a name that is the same for all spellings of one user. `scope` is a pool, or the ledger. */
-export function userKey(scope: Pick<Pool, 'foldsUsers'>, user: string): string {
-  return scope.foldsUsers ? foldCase(user) : user;
+export function userKey(scope: Pick<Pool, 'seatNames'>, user: string): string {
+  return seatName(scope.seatNames, user);
 }
 
-export function isSameUser(scope: Pick<Pool, 'foldsUsers'>, one: string, other: string): boolean {
-  return one === other || (scope.foldsUsers && foldCase(one) === foldCase(other));
+export function isSameUser(scope: Pick<Pool, 'seatNames'>, one: string, other: string): boolean {
+  return one === other || userKey(scope, one) === userKey(scope, other);
 }
 
 /** The user in a holder's key. Undefined if its seats are not shared by user. */

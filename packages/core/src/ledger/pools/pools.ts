@@ -4,6 +4,7 @@ import type { CoveredFeature } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { Borrow, Feature, Grant, KnownEnd, Pool, Queue } from '../state/records.ts';
+import { exactNames } from '../state/seat-names.ts';
 import { newNames } from './named-users.ts';
 
 /** One empty map for all pools that cover nothing, since there may be thousands. */
@@ -32,7 +33,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     expiresAtMs: Number.POSITIVE_INFINITY,
     supportEndMs: Number.POSITIVE_INFINITY,
     sharedBy: [],
-    foldsUsers: false,
+    seatNames: exactNames,
     sharersMax: 0,
     lingerMs: 0,
     minimumMs: 0,

@@ -176,7 +176,7 @@ class SnapshotReader {
     const policyText = format === first ? '' : source.text();
     const policyJson = format === first ? '' : source.text();
     if (policyJson !== '') state.setPolicy(policyText, policyJson);
-    state.foldsUsers = state.ignoresCase;
+    state.seatNames = state.policyNames;
     this.#hasHead = true;
   }
 

@@ -1,7 +1,7 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
-import { ignoresUserCase, type PolicyDocument } from '../../policy/document.ts';
+import type { PolicyDocument } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
@@ -13,7 +13,6 @@ import type { InstallCommand } from '../commands/commands.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import {
   directoryVersion,
-  foldedNamesVersion,
   type LedgerVersionRange,
   ledgerVersions,
   nameMatchingVersion,
@@ -40,6 +39,7 @@ import type {
   Session,
   Share,
 } from './records.ts';
+import { exactNames, type SeatNames, seatNamesUnder } from './seat-names.ts';
 import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 
@@ -112,8 +112,8 @@ export class LedgerState extends LedgerGlobals {
   };
 
   // Derived.
-  /** Whether named and shared seats are indexed by names without case. It follows {@link LedgerState.ignoresCase}. */
-  foldsUsers = false;
+  /** How named and shared seats are indexed by user. It follows {@link LedgerState.policyNames}. */
+  seatNames: SeatNames = exactNames;
   readonly features = new Map<string, Feature>();
   /** The queues that are not empty. */
   readonly queued = new Set<Queue>();
@@ -303,10 +303,9 @@ export class LedgerState extends LedgerGlobals {
     return new UserNames(document, () => this.version >= nameMatchingVersion);
   }
 
-  /** Whether user names that differ only in case are one user of named and shared seats. */
-  get ignoresCase(): boolean {
-    const { version, policyDocument } = this;
-    return version >= foldedNamesVersion && (policyDocument === undefined || ignoresUserCase(policyDocument));
+  /** Which spellings are one user under the active ledger version and policy. */
+  get policyNames(): SeatNames {
+    return seatNamesUnder(this.version, this.policyDocument);
   }
 
   /** Stores and indexes a policy. The caller has to update grants, queues and pools. */

@@ -6,6 +6,7 @@ import type { RecordTable } from '../collections/record-table.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
+import type { SeatNames } from './seat-names.ts';
 import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
 
 /**
@@ -75,8 +76,8 @@ export interface Pool extends RecordBase {
   supportEndMs: number;
   /** The fields that users of one shared seat have in common; empty: seats are not shared. */
   sharedBy: readonly SharingField[];
-  /** Whether user names that differ only in case are one user of its named and shared seats. */
-  foldsUsers: boolean;
+  /** Which spellings of a name are one user of its named and shared seats. */
+  seatNames: SeatNames;
   /** The maximum number of sharers of a seat; 0: unlimited. */
   sharersMax: number;
   /** How long a seat stays taken after it was given back. */

@@ -266,7 +266,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'covered',
       'coveredGrants',
       'isOfTokens',
-      'foldsUsers',
+      'seatNames',
     ],
     [kinds.meter]: ['endMs'],
     [kinds.session]: ['grants', 'queued', 'results', 'unreported', 'firstResult', 'lastResult'],

@@ -43,7 +43,7 @@ export function fitPools(state: LedgerState, license: License, settings: LedgerS
     return pool;
   });
   for (const pool of known.values()) removePool(state, pool);
-  for (const pool of state.pools.walk()) pool.foldsUsers = state.foldsUsers;
+  for (const pool of state.pools.walk()) pool.seatNames = state.seatNames;
   fitLeases(state, settings);
   for (const feature of state.features.values()) feature.pools.sort((a, b) => compareParsed(a.version, b.version));
   findSources(state);

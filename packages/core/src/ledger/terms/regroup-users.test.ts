@@ -152,6 +152,49 @@ describe('shared and lingering seats', () => {
   });
 });
 
+describe('spellings with a listed domain', () => {
+  const domains = 'domains: [EXAMPLE, example.com]';
+
+  it('are one named user, and those with another domain are not', () => {
+    const { outcome, owners, policy, fixture, states } = site([cad]);
+    policy(domains);
+    for (const user of ['EXAMPLE\\Ann', 'ann@example.com', 'ann', 'LAPTOP\\ann']) expect(outcome(user)).toBe('granted');
+    expect(owners()).toEqual(['EXAMPLE\\Ann', 'LAPTOP\\ann']);
+    fixture.run({ kind: 'name', feature: 'cad', free: 'ann' });
+    expect(states()).toEqual(['ending', 'ending', 'ending', 'active']);
+  });
+
+  it('share a floating seat', () => {
+    const { outcome, policy } = site([{ name: 'cad', count: 1, sharedBy: ['user'] }]);
+    policy(domains);
+    expect(['EXAMPLE\\ann', 'ann', 'LAPTOP\\ann'].map((user) => outcome(user))).toEqual([
+      'granted',
+      'granted',
+      'NO_SEATS',
+    ]);
+  });
+
+  it('have two named seats while an upgrade is held, and one from the raise on', async () => {
+    const { outcome, owners, policy, raise, fixture } = site([cad], held);
+    policy(domains);
+    expect(['ann', 'EXAMPLE\\ann', 'bob'].map((user) => outcome(user))).toEqual(['granted', 'granted', 'NOT_NAMED']);
+    raise();
+    expect([outcome('bob'), owners()]).toEqual(['granted', ['ann', 'bob']]);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('are separated and joined by one policy that replaces a domain', async () => {
+    const { outcome, owners, policy, fixture } = site([cad]);
+    policy('domains: [OLD]');
+    for (const user of ['ann', 'OLD\\ann', 'NEW\\ann']) outcome(user);
+    expect(owners()).toEqual(['ann', 'NEW\\ann']);
+    policy('domains: [NEW]');
+    expect([owners(), fixture.pool('cad')?.inUse]).toEqual([['ann'], 1]);
+    expect([outcome('OLD\\ann'), owners()]).toEqual(['granted', ['ann', 'OLD\\ann']]);
+    await expectRestoredServersAgree(fixture);
+  });
+});
+
 describe('personal keys that differ only in case', () => {
   it.each(['', 'ignoreCase: true'])('are removed one at a time under the policy %j, also by a repeat', async (text) => {
     const { client, raise, policy, fixture, states } = site([{ name: 'cad', count: 2 }], held);
@@ -178,7 +221,7 @@ it('no switch of the setting ends a grant, oversells a pool, or splits restored 
     { ...cad, count: 3, named: { changesMax: 2, per: 'year' }, sharersMax: 1 },
     { name: 'cad', count: 3, sharedBy: ['user', 'host'], sharersMax: 2, lingerSeconds: 60, borrow },
   );
-  const user = fc.constantFrom('ann', 'Ann', 'ANN', 'bob', 'Bob', 'cem');
+  const user = fc.constantFrom('ann', 'Ann', 'A\\ann', 'B\\Ann', 'bob', 'A\\Bob', 'cem');
   const kind = fc.constantFrom('take', 'take', 'take', 'borrow', 'end', 'name', 'switch');
   const steps = fc.array(fc.tuple(kind, user, user, fc.nat(5)), { minLength: 15, maxLength: 25 });
   const property = fc.asyncProperty(features, steps, async (feature, all) => {
@@ -196,7 +239,7 @@ it('no switch of the setting ends a grant, oversells a pool, or splits restored 
         fixture.run({ kind: 'name', feature: 'cad', user: one, ...(at < 3 && { free: other }) });
       else if (step === 'switch') {
         ignoresCase = !ignoresCase;
-        policy(`ignoreCase: ${ignoresCase}\n${rules}`);
+        policy(`ignoreCase: ${ignoresCase}\ndomains: [${['A', 'B', 'A, B'][at % 3]}]\n${rules}`);
         expect(ids()).toEqual(expect.arrayContaining(before));
       } else if (id?.startsWith('b')) fixture.run({ kind: 'return', borrow: id });
       else if (id !== undefined) {

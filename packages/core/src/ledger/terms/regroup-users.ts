@@ -1,4 +1,3 @@
-import { foldCase } from '../../policy/fold-case.ts';
 import { addBorrowToPool, removeBorrowFromPool, seatsOf } from '../borrows/borrow-records.ts';
 import { addGrantToPool, removeGrantFromPool } from '../checkout/grants.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
@@ -11,26 +10,37 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
 import type { Borrow, Grant, NamedSeat, Pool, Share } from '../state/records.ts';
+import { areSameNames, commonNames, type SeatNames } from '../state/seat-names.ts';
 
 type Held = Grant | Borrow;
 type ShareId = Pick<Share, 'serial' | 'key'>;
 
 /**
- * Regroups named, shared and lingering seats when case begins or ceases to be ignored in user names. No grant or borrow
+ * Regroups named, shared and lingering seats when the policy changes which spellings are one user. No grant or borrow
  * ends, and no more seats are in use than before. The caller must then fit the pools, which registers the queue entries
  * under their new keys. O(grants + borrows + lingering records + named seats).
  */
 export function regroupUsers(state: LedgerState): void {
-  if (state.foldsUsers === state.ignoresCase) return;
-  state.foldsUsers = state.ignoresCase;
+  const next = state.policyNames;
+  // One policy may both separate some spellings and join others.
+  regroup(state, commonNames(state.seatNames, next), 'separate');
+  regroup(state, next, 'join');
+}
+
+function regroup(state: LedgerState, names: SeatNames, change: 'separate' | 'join'): void {
+  if (areSameNames(state.seatNames, names)) return;
+  state.seatNames = names;
   for (const pool of state.pools.walk()) {
     const spellings = new Map([...pool.names.byUser].map(([key, { user }]) => [key, user]));
-    pool.foldsUsers = state.foldsUsers;
+    pool.seatNames = names;
     const held = heldIn(pool).toSorted((a, b) => a.serial - b.serial);
-    const shares = renamedShares(pool, held, spellings);
-    if (pool.foldsUsers) joinUses(pool, shares);
+    const shares = renamedShares(pool, held, (former, oldest) => {
+      if (change === 'join') return former;
+      return (isNamed(pool) ? spellings.get(former) : undefined) ?? userOf(oldest);
+    });
+    if (change === 'join') joinUses(pool, shares);
     moveToShares(state, held, shares);
-    if (pool.foldsUsers) mergeNamedSeats(state, pool, held);
+    if (change === 'join') mergeNamedSeats(state, pool, held);
     reindexNamedSeats(pool);
   }
   for (const linger of state.lingers.walk()) {
@@ -44,19 +54,22 @@ export function regroupUsers(state: LedgerState): void {
 }
 
 /**
- * The new key of each share. A share is never split, which could oversell the pool. Once case matters, it belongs to
- * the owner of its named seat, or else to its oldest sharer.
+ * The new key of each share. A share is never split, which could oversell the pool. Once its spellings are separate,
+ * it belongs to the owner of its named seat, or else to its oldest sharer.
  *
- * @param spellings The names of the owners, by their former `userKey`.
+ * @param userFor The user of a share, given its former `userKey` and its oldest sharer.
  */
-function renamedShares(pool: Pool, held: readonly Held[], spellings: ReadonlyMap<string, string>): Map<Share, ShareId> {
+function renamedShares(
+  pool: Pool,
+  held: readonly Held[],
+  userFor: (former: string, oldest: Held) => string,
+): Map<Share, ShareId> {
   const renamed = new Map<Share, ShareId>();
   for (const one of held) {
     const { share } = one;
     const former = share === undefined || renamed.has(share) ? undefined : userInKey(share.key);
     if (share === undefined || former === undefined) continue;
-    const owner = isNamed(pool) ? spellings.get(former) : undefined;
-    renamed.set(share, { serial: share.serial, key: keyWithUser(share.key, userKey(pool, owner ?? userOf(one))) });
+    renamed.set(share, { serial: share.serial, key: keyWithUser(share.key, userKey(pool, userFor(former, one))) });
   }
   return renamed;
 }
@@ -110,11 +123,10 @@ function moveToShares(state: LedgerState, held: readonly Held[], shares: Readonl
 /** Of the seats of one user's spellings, the oldest assigned one stays. The others become spare. */
 function mergeNamedSeats(state: LedgerState, pool: Pool, held: readonly Held[]): void {
   const seats = [...pool.names.seats.walk()].filter(({ user }) => user !== '');
-  const uses = byUser(held, userOf);
-  for (const [user, own] of byUser(seats, (seat) => seat.user)) {
+  const uses = grouped(held, ({ share }) => share?.key ?? '');
+  for (const [user, own] of grouped(seats, (seat) => userKey(pool, seat.user))) {
     const [kept, ...others] = own.sort((a, b) => Number(a.isFree) - Number(b.isFree));
-    const key = namedKey(pool, user);
-    const serials = new Set(uses.get(user)?.flatMap(({ share }) => (share?.key === key ? share.serial : [])));
+    const serials = new Set(uses.get(namedKey(pool, user))?.flatMap(({ share }) => share?.serial ?? []));
     const furtherShares = [...serials].sort((a, b) => a - b).slice(1);
     for (const [at, seat] of others.entries()) makeSpare(state, seat, kept!, furtherShares[at]);
   }
@@ -133,12 +145,12 @@ function makeSpare(state: LedgerState, seat: NamedSeat, kept: NamedSeat, share: 
   seat.leaving = share ?? seat.leaving;
 }
 
-function byUser<One>(all: readonly One[], nameOf: (one: One) => string): ReadonlyMap<string, One[]> {
+function grouped<One>(all: readonly One[], keyOf: (one: One) => string): ReadonlyMap<string, One[]> {
   const groups = new Map<string, One[]>();
   for (const one of all) {
-    const user = foldCase(nameOf(one));
-    if (groups.has(user)) groups.get(user)!.push(one);
-    else groups.set(user, [one]);
+    const key = keyOf(one);
+    if (groups.has(key)) groups.get(key)!.push(one);
+    else groups.set(key, [one]);
   }
   return groups;
 }

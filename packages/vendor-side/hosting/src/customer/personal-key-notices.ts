@@ -46,7 +46,7 @@ function spellingNotices(keys: readonly PersonalKeyView[], ledger: Pick<Ledger, 
   const shared = [...spellings.values()].filter((names) => names.length > 1).map((names) => names.join(' and '));
   if (shared.length === 0) return [];
   const more = shared.length > namesShownMax ? `; and ${shared.length - namesShownMax} more` : '';
-  const text = `These names have separate personal keys, but count as one user because they differ only in case: ${shared.slice(0, namesShownMax).join('; ')}${more}.`;
+  const text = `These names have separate personal keys, but count as one user because they differ only in case or by a listed domain: ${shared.slice(0, namesShownMax).join('; ')}${more}.`;
   return [notice('KEYS_DIFFER_IN_CASE', text, { about: String(shared.length) })];
 }
 

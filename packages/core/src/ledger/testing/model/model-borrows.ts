@@ -174,25 +174,27 @@ export class ModelBorrows extends ModelCheckouts {
   #lend(
     pool: ModelSource,
     count: number,
-    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms' | 'owed'>,
+    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms' | 'owed' | 'order'>,
   ): void {
     this.assignSeatOnFirstUse(pool, borrow.user);
     const first = keyOf(borrow.id, 0);
     const own = this.#own(pool, borrow.asker, count);
     const share = isNamed(pool)
-      ? this.shareFor(pool, { terms: sharingOf(['user'], [borrow.user]), isShared: true }, first)
+      ? this.shareFor(pool, { terms: sharingOf(['user'], [this.seatUser(borrow.user)]), isShared: true }, first)
       : (own.share ?? (own.holder && this.newShare(own.holder, first)));
     const untilMs = Math.max(0, ...own.lingering.map((one) => one.untilMs));
     const owed = { count: own.reused, untilMs: own.reused > 0 ? untilMs : 0 };
     this.reuse(pool, own.holder?.terms, own.reused);
-    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), share, owed, terms: pool.parts[0]!.borrow });
+    const order = this.nextOrder++;
+    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), order, share, owed, terms: pool.parts[0]!.borrow });
   }
 
   /** The floating seats that a borrow shares or reuses, and how many more it needs. */
   #own(pool: ModelSource, asker: Asker, count: number) {
     const seats = count * pool.price;
     const sharedBy = sharedByOf(pool);
-    const values = sharedBy.map((field) => (field === 'key' ? '' : asker[field]));
+    const fields = { ...asker, user: this.seatUser(asker.user), key: '' };
+    const values = sharedBy.map((field) => fields[field]);
     const isShared = sharedBy.includes('user') && sharedBy.includes('host') && !values.includes('');
     const holder =
       isShared && this.ledgerVersion >= ownSeatBorrowsVersion

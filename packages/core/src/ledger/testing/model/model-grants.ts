@@ -70,6 +70,7 @@ export class ModelGrants extends ModelBookings {
       address: (replaces ?? ask).address,
       isOverdraft: this.overdraws(pool, taken),
       share,
+      order: this.nextOrder++,
       ending: null,
     };
     this.held.push(grant);
@@ -122,7 +123,7 @@ export class ModelGrants extends ModelBookings {
     if (seats === 0) return false;
     const { user, host } = this.clients.get(grant.session)!;
     const { key, sinceMs, booking } = grant;
-    const holder = grant.share?.terms ?? `${user} on ${host}`;
+    const holder = grant.share?.terms ?? `${this.seatUser(user)} on ${host}`;
     const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.askerOf(grant);
     const times = { sinceMs, ...this.calendar.deadline(untilMs) };
     this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, ...times, booking, client });

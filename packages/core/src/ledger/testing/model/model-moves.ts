@@ -66,7 +66,7 @@ export class ModelMoves extends ModelRequests {
   }
 
   #moveName(name: Name, to: string): void {
-    const other = this.names.find(({ pool, user }) => pool === to && user === name.user);
+    const other = this.names.find(({ pool, user }) => pool === to && user !== '' && this.isSameUser(user, name.user));
     name.pool = to;
     if (other === undefined) return;
     other.isFree &&= name.isFree;

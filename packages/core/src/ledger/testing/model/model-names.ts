@@ -1,5 +1,6 @@
 import { periodEndMs, periodStartMs } from '../../../license/period.ts';
 import type { NameCommand } from '../../commands/commands.ts';
+import { foldedNamesVersion } from '../../contract/ledger-versions.ts';
 import type { NamedSeatView } from '../../contract/views.ts';
 import type { Ask } from './model-policy.ts';
 import { denial, ModelReasons } from './model-reasons.ts';
@@ -69,9 +70,13 @@ export class ModelNames extends ModelReasons {
     if (pool === undefined) return rejected('UNKNOWN_FEATURE');
     if (other !== undefined) return rejected('VERSION_NEEDED');
     const has = user !== undefined && this.nameOf(pool, user) !== undefined;
-    const given = free === undefined || free === user ? undefined : this.nameOf(pool, free);
+    const given =
+      free === undefined || (user !== undefined && this.isSameUser(free, user)) ? undefined : this.nameOf(pool, free);
     if (free !== undefined && given === undefined && !has) return rejected('NOT_NAMED');
-    if (given !== undefined && this.borrowed.some((one) => one.pool === pool.key && one.user === free))
+    if (
+      given !== undefined &&
+      this.borrowed.some((one) => one.pool === pool.key && this.isSameUser(one.user, given.user))
+    )
       return rejected('SEAT_BORROWED');
     if (given !== undefined) given.isFree = true;
     const choice = user === undefined || has ? null : this.#choose(pool, user, given);
@@ -80,7 +85,7 @@ export class ModelNames extends ModelReasons {
       return rejected(refusals[choice]);
     }
     for (const grant of this.held)
-      if (given !== undefined && grant.pool === pool.key && this.clients.get(grant.session)!.user === free)
+      if (given !== undefined && grant.pool === pool.key && this.isSameUser(this.userOf(grant), given.user))
         grant.ending ??= { reason: 'revoked', note: 'the seat is for another user' };
     if (choice !== null) this.#give(pool, choice, user!);
     return { kind: 'ok' };
@@ -88,7 +93,8 @@ export class ModelNames extends ModelReasons {
 
   /** The named seats in the form of the ledger's view. */
   viewNames(): readonly NamedSeatView[] {
-    return this.names.map(({ pool, user, sinceMs, isFree }) => {
+    const withUser = this.names.filter(({ user }) => user !== '');
+    return withUser.map(({ pool, user, sinceMs, isFree }) => {
       const [feature = '', version = ''] = pool.split(' ');
       return { feature, version, user, sinceMs, ...(isFree ? { isFree } : {}) };
     });
@@ -104,7 +110,7 @@ export class ModelNames extends ModelReasons {
   }
 
   protected nameOf({ key }: ModelPool, user: string): Name | undefined {
-    return this.names.find((name) => name.pool === key && name.user === user && !name.isFree);
+    return this.names.find((name) => name.pool === key && this.isSameUser(name.user, user) && !name.isFree);
   }
 
   protected userOf({ session }: Pick<Ask, 'session'>): string {
@@ -113,10 +119,9 @@ export class ModelNames extends ModelReasons {
 
   /** The user's share of the pool. Checkouts and borrows use the same seat. */
   protected useOf({ key }: ModelPool, user: string): Share | undefined {
-    const held = this.held.filter((grant) => grant.pool === key && this.userOf(grant) === user);
-    const borrowed = this.borrowed.filter((borrow) => borrow.pool === key && borrow.user === user);
-    const shares = [...held, ...borrowed].flatMap(({ share }) => share ?? []).sort((a, b) => a.serial - b.serial);
-    return shares.find(({ terms }) => terms === sharingOf(['user'], [user]));
+    const taken = [...this.held, ...this.borrowed].filter(({ pool }) => pool === key);
+    const shares = taken.flatMap(({ share }) => share ?? []).sort((a, b) => a.serial - b.serial);
+    return shares.find(({ terms }) => terms === sharingOf(['user'], [this.seatUser(user)]));
   }
 
   #isReady(pool: ModelPool, user: string, name: Name | 'new'): boolean {
@@ -124,12 +129,15 @@ export class ModelNames extends ModelReasons {
     const uses = [...this.held, ...this.borrowed].filter(({ share }) => share === use).length;
     if (use !== undefined) return uses < (pool.parts[0]!.sharersMax ?? Number.POSITIVE_INFINITY);
     return (
-      (name === 'new' || !this.#isAlive(name.leaving)) && this.inUse(pool.key) < countOf(inForce(pool, this.timeMs))
+      (name === 'new' || !this.#isLeaving(pool, name)) && this.inUse(pool.key) < countOf(inForce(pool, this.timeMs))
     );
   }
 
-  #isAlive(share: Share | null): boolean {
-    return share !== null && [...this.held, ...this.borrowed].some((one) => one.share === share);
+  /** Whether the previous user still uses the seat. A use that runs on its user's own seat does not count. */
+  #isLeaving(pool: ModelPool, { leaving }: Name): boolean {
+    if (leaving === null || ![...this.held, ...this.borrowed].some(({ share }) => share === leaving)) return false;
+    const owners = this.names.filter((name) => name.pool === pool.key && !name.isFree);
+    return this.ledgerVersion < foldedNamesVersion || !owners.some(({ user }) => this.useOf(pool, user) === leaving);
   }
 
   /** Chooses a seat for a user who has none: their former seat, a new one, or another user's former seat. */
@@ -137,16 +145,19 @@ export class ModelNames extends ModelReasons {
     const names = this.names.filter((name) => name.pool === pool.key);
     const parts = inForce(pool, this.timeMs);
     if (names.filter(({ isFree }) => !isFree).length >= countOf(parts)) return 'taken';
-    const own = names.find((name) => name.user === user);
+    const own = names.find((name) => this.isSameUser(name.user, user));
     if (own !== undefined) return own;
     const use = this.useOf(pool, user);
     if (names.some(({ leaving }) => leaving !== null && leaving === use)) return 'leaving';
     if (names.length < countOf(parts)) return 'new';
-    if (this.#changes(pool) >= sum(parts.map(({ named }) => named!.changesMax))) return 'changesUsed';
+    const spares = names.filter((name) => name.user === '');
+    const spare = spares.find((name) => !this.#isLeaving(pool, name));
+    if (spare !== undefined) return spare;
+    if (this.#changes(pool) >= sum(parts.map(({ named }) => named!.changesMax))) return spares[0] ?? 'changesUsed';
     const left = names.find(
-      (name) => name.isFree && this.useOf(pool, name.user) === undefined && !this.#isAlive(name.leaving),
+      (name) => name.isFree && this.useOf(pool, name.user) === undefined && !this.#isLeaving(pool, name),
     );
-    return given ?? left ?? 'leaving';
+    return given ?? left ?? spares[0] ?? 'leaving';
   }
 
   #changes({ key, parts }: ModelPool): number {
@@ -171,7 +182,13 @@ export class ModelNames extends ModelReasons {
       return;
     }
     choice.isFree = false;
-    if (choice.user === user) return;
+    if (this.isSameUser(choice.user, user)) return;
+    if (choice.user === '') {
+      choice.user = user;
+      choice.change = this.#changes(pool);
+      choice.sinceMs = this.timeMs;
+      return;
+    }
     choice.leaving = this.useOf(pool, choice.user) ?? choice.leaving;
     choice.user = user;
     choice.change = this.#changes(pool) + 1;

@@ -8,7 +8,7 @@ export interface Share {
   /** The share's first grant. A session that begins again under its old id may reuse this key. */
   readonly first: Key;
   /** The attributes that the sharers have in common. */
-  readonly terms: string;
+  terms: string;
   /** In the order in which they began. */
   readonly serial: number;
 }
@@ -22,6 +22,8 @@ interface Origin {
 /** A grant of the model. */
 export interface Held {
   readonly key: Key;
+  /** Grants and borrows are numbered in the order in which they began. */
+  readonly order: number;
   readonly session: string;
   readonly seq: number;
   pool: string;
@@ -43,7 +45,7 @@ export interface Held {
   readonly display: string | undefined;
   readonly address: string | undefined;
   /** The same object in all grants that share these seats; null if they are not shared. */
-  readonly share: Share | null;
+  share: Share | null;
   ending: { readonly reason: EndReason; readonly note?: string } | null;
 }
 
@@ -52,7 +54,7 @@ export interface Lingering {
   readonly key: Key;
   pool: string;
   /** The attributes that a checkout must have to reuse the seats. */
-  readonly holder: string;
+  holder: string;
   readonly user: string;
   readonly host: string;
   count: number;
@@ -68,7 +70,7 @@ export interface Lingering {
 /** A seat of a named user. */
 export interface Name {
   pool: string;
-  /** The seat's user or, if the seat is free, its last user. */
+  /** The seat's user or, if the seat is free, its last user. Empty for a spare seat. */
   user: string;
   sinceMs: number;
   isFree: boolean;
@@ -83,6 +85,8 @@ export interface Name {
 /** Borrowed seats of the model. */
 export interface Borrowed {
   readonly id: string;
+  /** See {@link Held.order}. */
+  readonly order: number;
   /** The requester, as the policy's rules see it. */
   readonly asker: Asker;
   pool: string;
@@ -97,7 +101,7 @@ export interface Borrowed {
   /** The license's terms when it was borrowed. */
   readonly terms: TestFeature['borrow'];
   /** Null if the seats are not shared. */
-  readonly share: Share | null;
+  share: Share | null;
   /** The seats that would be lingering but for this borrow. */
   owed: { readonly count: number; readonly untilMs: number };
 }

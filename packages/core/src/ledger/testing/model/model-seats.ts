@@ -3,6 +3,7 @@ import { ledgerLimits } from '../../contract/limits.ts';
 import type { Ask } from './model-policy.ts';
 import { ModelReach } from './model-reach.ts';
 import type { Share } from './model-records.ts';
+import { personOf } from './model-subjects.ts';
 import {
   countOf,
   inForce,
@@ -27,6 +28,18 @@ export interface SeatHolder {
 
 /** Which seats are taken, and which of the free ones a checkout can have. Everything is computed by scanning. */
 export class ModelSeats extends ModelReach {
+  /** The domains that seats drop from the names of users. */
+  protected seatDomains: readonly string[] = [];
+  protected nextOrder = 0;
+
+  protected seatUser(user: string): string {
+    return personOf({ domains: this.seatDomains }, user);
+  }
+
+  protected isSameUser(one: string, other: string): boolean {
+    return this.seatUser(one) === this.seatUser(other);
+  }
+
   /** How long a borrowed seat stays taken after the borrow has expired. */
   protected get borrowMarginMs(): number {
     return this.settings.borrowMarginMs ?? ledgerLimits.borrowMarginMs;
@@ -58,7 +71,8 @@ export class ModelSeats extends ModelReach {
     if (ask.book === true) return null;
     const sharedBy = sharedByOf(pool);
     const { minimumSeconds = 0 } = pool.parts[0]!;
-    const { user, host } = this.clients.get(ask.session)!;
+    const { user: spelling, host } = this.clients.get(ask.session)!;
+    const user = this.seatUser(spelling);
     const named = { user, host, display: ask.display, key: ask.shareKey };
     const values = sharedBy.map((field) => named[field]);
     if (sharedBy.length > 0 && !values.includes(undefined))

@@ -10,7 +10,7 @@ export function loginsOf(user: string): readonly string[] {
 }
 
 /** The name without a domain that the policy lists. */
-export function personOf({ domains = [] }: PolicyDocument, user: string): string {
+export function personOf({ domains = [] }: Pick<PolicyDocument, 'domains'>, user: string): string {
   if (domains.length === 0 || !qualifier.test(user)) return user;
   const login = loginsOf(user).at(-1)!;
   const spellings = domains.flatMap((domain) => [`${domain}\\${login}`, `${login}@${domain}`]);

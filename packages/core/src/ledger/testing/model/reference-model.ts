@@ -11,7 +11,7 @@ import { planReset } from '../../terms/reset-plan.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
-import { ModelResets } from './model-resets.ts';
+import { ModelSpellings } from './model-spellings.ts';
 import { ahead, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
@@ -28,7 +28,7 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * The rules of the ledger written for reading, not for speed: linear searches, no running counters, and no derived
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
-export class ReferenceModel extends ModelResets {
+export class ReferenceModel extends ModelSpellings {
   constructor(command: InitializeCommand) {
     super(featuresOf(command), command);
     this.ledgerVersion = command.ledgerVersion;
@@ -149,6 +149,7 @@ export class ReferenceModel extends ModelResets {
       }
       case 'policy':
         this.policy = command.document;
+        this.followDomains();
         this.directory.keepFor(command.document);
         this.#passTime();
         return { kind: 'ok' };
@@ -222,6 +223,7 @@ export class ReferenceModel extends ModelResets {
     if (!this.isOpen && this.wait === null && version >= frozenWaitVersion)
       this.wait = { byName: new Map(), longestMs: this.longestHoldMs(), waitedMs: 0 };
     this.ledgerVersion = version;
+    this.followDomains();
     this.#passTime();
     return { kind: 'ok' };
   }
