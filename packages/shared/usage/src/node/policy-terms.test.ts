@@ -121,6 +121,47 @@ describe('costs', () => {
     for (const file of files.slice(0, 2)) await rm(file);
     expect((await reader.summary({ ...november, nowMs })).costs?.cents).toBe(30_000);
   });
+
+  /** The costs on a server that has only the files that retention has left, as after a resync or a restore. */
+  async function costsWithoutSummaries(later: string) {
+    const story = pricedStory(first, ['2026-12-16T00:00', later]).deny(hourOf('2026-10-30T12:00'), 'cem', 'other');
+    story.license(hourOf('2026-10-31T00:00'), { name: 'cad', count: 1 });
+    const { reader, files } = await reportsOf(story);
+    for (const file of files.slice(0, 2)) await rm(file);
+    return Promise.all(
+      [november, december, january].map(async (period) => (await reader.summary({ ...period, nowMs })).costs),
+    );
+  }
+
+  it('leave a feature unpriced in periods whose price is lost', async () => {
+    const unpriced = { cents: 0, unpriced: [{ feature: 'cad' }] };
+    expect(await costsWithoutSummaries('cad: { perMonth: 600 }')).toMatchObject([
+      unpriced,
+      unpriced,
+      { cents: 60_000 },
+    ]);
+  });
+
+  it('use a price with a day in place of a lost one', async () => {
+    const costs = await costsWithoutSummaries('cad: { perMonth: 600, from: 2026-12-01 }');
+    expect(costs.map((one) => one?.cents)).toEqual([0, 60_000, 60_000]);
+  });
+});
+
+it('spellings with a listed domain are one user', async () => {
+  const story = new Story()
+    .license(0, { name: 'cad', count: 5 })
+    .add(0, 'policy', { text: 'policy: 1\ndomains: [EXAMPLE]' })
+    .hold([1, 2], 'ann', 'cad')
+    .hold([30, 32], 'EXAMPLE\\ann', 'cad')
+    .hold([60, 64], 'LAPTOP\\ann', 'cad');
+  const { users } = await (await reportsOf(story)).summary({});
+  expect(Object.fromEntries(users.map(({ user, seatMs }) => [user, seatMs / 3_600_000]))).toEqual({
+    ann: 3,
+    'LAPTOP\\ann': 4,
+  });
+  const masked = story.records.map(createMask('secret'));
+  expect(new Set(masked.flatMap((record) => ('user' in record ? record.user : []))).size).toBe(2);
 });
 
 describe('names that differ only in case', () => {

@@ -31,12 +31,13 @@ export const centsPerMonth = ({ amount, per }: Pick<Price, 'amount' | 'per'>): n
  */
 export function costsOf(usage: Usage, past: PricedPast): Costs | undefined {
   const period = { fromMs: Date.parse(usage.from ?? ''), toMs: Date.parse(usage.to ?? '') };
-  const timeline = new PriceTimeline(past.history, period.toMs);
+  const timeline = new PriceTimeline(past.history, period.toMs, past.lostPrices);
   const months = monthsOf(period, new Zone(usage.zone));
   const own = usage.features.filter(({ kind }) => kind !== 'covered').map((use) => ({ use, prices: timeline.of(use) }));
   const isInPeriod = ({ fromMs, toMs }: TimeSpan) => !(toMs <= period.fromMs || fromMs > period.toMs);
+  // If the price of the period's start is lost, the cost of the rest would pass for the whole.
   const priced = own
-    .filter(({ prices }) => prices.some(isInPeriod))
+    .filter(({ prices }) => prices.some(isInPeriod) && !(prices[0]!.fromMs > period.fromMs))
     .map(({ use, prices }) => ({
       use,
       ofTime: timeCost(use, prices, { months, toMs: period.toMs }),

@@ -2,7 +2,13 @@ import { isPriceOf } from '@lic/core/internal';
 import type { FeatureUse } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
-import { type PriceChange, type PriceHistory, priceKey, startMsOf } from '../tracking/price-history.ts';
+import {
+  type LostPrices,
+  type PriceChange,
+  type PriceHistory,
+  priceKey,
+  startMsOf,
+} from '../tracking/price-history.ts';
 
 /** A price, and the time in which it applies. */
 export interface PricedSpan extends TimeSpan {
@@ -15,9 +21,12 @@ export class PriceTimeline {
   readonly #changes = new Map<string, PriceChange[]>();
   /** The currency of the prices that took effect last before the end of the period, or else of the first ones. */
   readonly currency: string | undefined;
+  /** The time before which a lost policy may have set other prices. */
+  readonly #knownSinceMs: number;
 
   /** Amounts in different currencies can't be added, so those in any other currency are left out. */
-  constructor(history: PriceHistory, toMs: number) {
+  constructor(history: PriceHistory, toMs: number, lost?: LostPrices) {
+    this.#knownSinceMs = lost === undefined ? Number.NEGATIVE_INFINITY : (lost.untilMs ?? 0);
     const byKey = new Map<string, PriceChange[]>();
     for (const change of history) {
       const earlier = (byKey.get(priceKey(change)) ?? []).filter((one) => startMsOf(one) < startMsOf(change));
@@ -31,7 +40,7 @@ export class PriceTimeline {
         entryOf(this.#changes, change.feature, () => []).push(change);
   }
 
-  /** The prices of a version, in order. The first also applies to all earlier use. */
+  /** The prices of a version, in order. The first also applies to earlier use, unless it may have replaced a lost one. */
   of(use: Pick<FeatureUse, 'feature' | 'version' | 'kind'>): readonly PricedSpan[] {
     const changes = (this.#changes.get(use.feature) ?? []).filter((change) => isPriceOf(change, use));
     const current: Record<'version' | 'feature', PriceChange['price']> = { version: undefined, feature: undefined };
@@ -41,8 +50,10 @@ export class PriceTimeline {
       const span = { fromMs: startMsOf(change), toMs: next === undefined ? Number.POSITIVE_INFINITY : startMsOf(next) };
       const price = current.version ?? current.feature;
       const applies = price !== undefined && (price.per !== 'unit' || use.kind === 'metered');
-      return applies && span.fromMs < span.toMs ? { ...span, price } : [];
+      return applies && span.fromMs < span.toMs ? { ...span, price, setAtMs: change.atMs } : [];
     });
-    return spans.map((span, at) => (at === 0 ? { ...span, fromMs: Number.NEGATIVE_INFINITY } : span));
+    return spans.map(({ setAtMs, ...span }, at) =>
+      at === 0 && setAtMs > this.#knownSinceMs ? { ...span, fromMs: Math.min(span.fromMs, this.#knownSinceMs) } : span,
+    );
   }
 }

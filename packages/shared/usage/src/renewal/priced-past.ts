@@ -1,7 +1,7 @@
 import type { PriceList } from '@lic/core';
 import type { FeatureUse } from '@lic/protocol/api';
 import type { PolicyTerms } from '../tracking/policy-history.ts';
-import { type PriceHistory, withPrices } from '../tracking/price-history.ts';
+import { type LostPrices, type PriceHistory, withPrices } from '../tracking/price-history.ts';
 import { rowKey } from '../tracking/terms.ts';
 import type { Totals } from '../tracking/totals.ts';
 
@@ -18,6 +18,7 @@ export interface PricedPast {
   /** The prices of the newest policy. */
   readonly prices: PriceList | undefined;
   readonly history: PriceHistory;
+  readonly lostPrices?: LostPrices | undefined;
   /** Absent if each feature has one price throughout, so that the summary's totals suffice. */
   readonly unitsOf?: (use: FeatureUse) => Iterable<DatedUnits>;
 }
@@ -25,13 +26,14 @@ export interface PricedPast {
 /** @param today The active prices, if the caller knows them. The record of their policy may have been deleted. */
 export function pricedPast(
   totals: Totals,
-  { history, prices }: PolicyTerms,
+  { history, lostPrices, prices }: PolicyTerms,
   today: { readonly prices?: PriceList | undefined; readonly nowMs: number },
 ): PricedPast {
   const sinceMs = Math.max(today.nowMs, history.at(-1)?.atMs ?? 0);
   return {
     prices: today.prices ?? prices,
     history: today.prices === undefined ? history : withPrices(history, today.prices, sinceMs),
+    lostPrices,
     *unitsOf({ feature, version }) {
       for (const [{ project, groups }, { datedUnits }] of totals.rows.get(rowKey({ feature, version }))?.uses ?? [])
         for (const [atMs, units] of datedUnits ?? []) yield { atMs, units, project, groups };

@@ -1,13 +1,12 @@
-import { foldCase } from '@lic/core/internal';
 import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
+import { policyOf, userKeyUnder } from '../records/policy-of.ts';
 import { entryOf } from '../records/seat-records.ts';
 import { DirectoryMembers, type MembersRecord } from './directory-members.ts';
 import type { Gauge } from './gauge.ts';
 import { Gauges } from './gauges.ts';
 import { type LostTime, noLostTime } from './lost-time.ts';
 import { PolicyHistory } from './policy-history.ts';
-import { policyOf } from './terms.ts';
 import type { Person, Totals, Use } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
 
@@ -52,7 +51,7 @@ export class Books {
   }
 
   /** The form of a name that is equal for all spellings of a user, under the present policy. */
-  readonly userKey = (user: string): string => this.#policy?.folded(user) ?? foldCase(user);
+  readonly userKey = (user: string): string => userKeyUnder(this.#policy, user);
 
   personOf(user: string, project = ''): Person | undefined {
     const { totals } = this;

@@ -13,6 +13,12 @@ export interface PriceChange extends Pick<Price, 'feature' | 'version'> {
 /** All changes of prices, in the order of their policies. */
 export type PriceHistory = readonly PriceChange[];
 
+/** Says that a history lacks the prices of policies whose records are gone. */
+export interface LostPrices {
+  /** When the oldest known policy became active; 0 if it was active from the start. Undefined until one is found. */
+  readonly untilMs?: number;
+}
+
 /** One key for a price, however its version is spelled. */
 export const priceKey = ({ feature, version }: Pick<Price, 'feature' | 'version'>): string =>
   version === undefined ? feature : poolKey(feature, version);

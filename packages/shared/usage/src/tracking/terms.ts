@@ -1,7 +1,7 @@
 import { compareVersions, type Period, parseLicense, type SeatTimeline, seatTimelines } from '@lic/core';
-import { licensesInForce, poolKey, unpackFeatures, versionSchema, withDefaultCase } from '@lic/core/internal';
-import { PolicyLookup, parsePolicy } from '@lic/core/internal/policy-text';
+import { licensesInForce, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
 import type { FeatureKind } from '@lic/protocol/api';
+import { lastResult } from '../records/last-result.ts';
 import { entryOf } from '../records/seat-records.ts';
 
 /** A feature and version. */
@@ -87,26 +87,4 @@ export function servingRows(
       .sort((a, b) => compareVersions(a.id.version, b.id.version))[0];
   };
   return serving;
-}
-
-/** Undefined if the text can't be read, as in a masked record. */
-export const policyOf = lastResult((text: string) => new PolicyLookup(withDefaultCase(parsePolicy(text), text)));
-
-/** Remembers the last result, since the files of a record have the same license and policy for months. */
-function lastResult<Text, Result>(read: (text: Text) => Result): (text: Text | undefined) => Result | undefined {
-  let last: { readonly key: string; readonly result: Result | undefined } | undefined;
-  const attempt = (text: Text): Result | undefined => {
-    try {
-      return read(text);
-    } catch {
-      // A record that a later version wrote, or that was changed, still has its counts of seats.
-      return undefined;
-    }
-  };
-  return (text) => {
-    if (text === undefined) return undefined;
-    const key = JSON.stringify(text);
-    if (last?.key !== key) last = { key, result: attempt(text) };
-    return last.result;
-  };
 }

@@ -5,7 +5,7 @@ import { Gauges, type StoredGauge } from './gauges.ts';
 import { type HeldRecord, seatsOf } from './holdings.ts';
 import type { LostTime } from './lost-time.ts';
 import type { Shortfall } from './needs.ts';
-import type { PriceHistory } from './price-history.ts';
+import type { LostPrices, PriceHistory } from './price-history.ts';
 import type { Versioned } from './terms.ts';
 
 export type QueuedRecord = Extract<UnchainedRecord, { readonly kind: 'queued' }> & { readonly lostAtMs?: number };
@@ -38,6 +38,7 @@ export interface TrackerState {
   readonly licenses?: readonly string[] | undefined;
   readonly policy?: string | undefined;
   readonly prices?: PriceHistory;
+  readonly lostPrices?: LostPrices | undefined;
   /** The newest policy that was passed, if it is after the report's time. `prices` includes it. */
   readonly laterPolicy?: string | undefined;
   readonly members?: StoredMembers | undefined;

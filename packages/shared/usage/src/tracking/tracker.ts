@@ -79,6 +79,7 @@ export class Tracker {
 
   take(record: PlacedRecord): void {
     const placedMs = Date.parse(record.at);
+    if (this.#atMs === undefined && record.n > 1) this.#books.history.noteLostStart();
     if (record.kind === 'policy' && !Number.isNaN(placedMs)) this.#books.history.take(record.text, placedMs);
     if (Number.isNaN(placedMs) || this.#isPast) return;
     if (this.#atMs === undefined) this.#begin(placedMs);
