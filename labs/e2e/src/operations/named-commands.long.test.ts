@@ -38,6 +38,17 @@ it('shows holders, denials and peaks', { timeout }, async () => {
   expect(/^Max open files +(\d+)/m.exec(limits)?.[1]).toBe((await sh(named('ulimit -Hn'))).trim());
 });
 
+it('backs up stopped servers', { timeout }, async () => {
+  await using triad = await TriadUnderTest.startServers({ features, settings });
+  const sh = adminShell(triad.triadPath);
+  await sh('lic borrow compare --for 1h');
+  await Promise.all([1, 2, 3].map((rank) => triad.stopServer(rank)));
+  const [lic, file] = [`'${licCommand.join("' '")}'`, `'${join(triad.directory, 'move.gz')}'`];
+  for (const { config } of triad.servers)
+    await sh(named('lic backup FILE --stopped -c CONFIG', { lic, FILE: file, CONFIG: `'${config}'` }));
+  expect(await sh(`${lic} restore --check ${file}`)).toContain('1 borrowed');
+});
+
 it('closes a gap as its notice advises', { timeout }, async () => {
   const compare = { name: 'compare', version: '1.0', count: 1 };
   await using triad = await TriadUnderTest.startServers({

@@ -1,14 +1,22 @@
+import { readServerConfig } from '../../config/server-config.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { backupFacts, outcomeOf, printBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
+import { backupFacts, outcomeOf, printBackup, serversToCompare, warnOfDamage } from '../../site/backup/read-backup.ts';
+import { addStoppedServer } from '../../site/backup/stopped-triad.ts';
 import { takeBackup } from '../../site/backup/take-backup.ts';
+import { usageError } from '../../system/usage-error.ts';
 import type { AdminOptions } from './admin.ts';
+
+/** Options of `lic backup`. */
+export type BackupOptions = AdminOptions & { readonly stopped?: boolean; readonly config?: string };
 
 /**
  * `lic backup FILE`: copies the ledger, license, policy and usage record from running servers. Exits with 1 if no
  * server has an undamaged usage record.
  */
-export async function backup(file: string, options: AdminOptions): Promise<number> {
+export async function backup(file: string, options: BackupOptions): Promise<number> {
+  if (options.stopped === true) return backupStopped(file, options);
+  if (options.config !== undefined) throw usageError('--config can be used only with --stopped.');
   const taken = await takeBackup(file, await resolveServers(options), await resolveAccess(options));
   const { damagedCopies, keptAs } = taken;
   const facts = backupFacts(taken.backup);
@@ -32,4 +40,24 @@ export async function backup(file: string, options: AdminOptions): Promise<numbe
   );
   if (keptAs !== undefined) printError(`The previous backup is intact and was kept as ${keptAs}.`);
   return 1;
+}
+
+/** `lic backup FILE --stopped`: reads this machine's stopped server, and says which servers the file must still visit. */
+async function backupStopped(file: string, { config, json }: BackupOptions): Promise<number> {
+  if (config === undefined) throw usageError("Specify the stopped server's configuration with -c FILE.");
+  const written = await addStoppedServer(await readServerConfig(config), file);
+  const facts = backupFacts(written);
+  const remaining = serversToCompare(written);
+  if (json === true) print(JSON.stringify({ ...outcomeOf(facts), file, ...facts, remaining }));
+  else {
+    print(`Wrote and verified ${file}:`);
+    printBackup(facts);
+    print(
+      remaining.length === 0
+        ? 'The backup contains every acknowledged change. Keep the servers stopped.'
+        : `The backup can't be restored yet. Keep this server stopped, take the file to ${plain(remaining.join(', then to '))}, and run this command there.`,
+    );
+  }
+  warnOfDamage(facts);
+  return facts.usageDamage === null ? 0 : 1;
 }

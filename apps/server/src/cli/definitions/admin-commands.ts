@@ -262,9 +262,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       'confirm that the other instance of the license is gone, so that servers which deny checkouts with OTHER_INSTANCE grant seats again',
     )
     .action(runs(loadRecovery, 'recover'));
-  admin('backup <file>', 'copy the ledger, license, policy and usage record from running servers into one file').action(
-    runs(() => import('../admin/backup.ts'), 'backup'),
-  );
+  admin('backup <file>', 'copy the ledger, license, policy and usage record into one file')
+    .option(
+      '--stopped',
+      "read this machine's stopped server; to lose no change in a move, repeat this with the same file on each server",
+    )
+    .option('-c, --config <file>', "with --stopped: the server's configuration")
+    .action(runs(() => import('../admin/backup.ts'), 'backup'));
   addCommand(
     'restore <file>',
     'restore a stopped server from a backup; use this command if every server has lost its data',

@@ -21,7 +21,21 @@ const chunkSchema = z.object({ ledger: z.string() });
 /** The longest line contains a license of at most 1 MiB, which escaping enlarges. */
 export const backupLineCharsMax = 16 * 1024 * 1024;
 
-export const headLine = (head: BackupHead): string => JSON.stringify({ licBackup: format, ...head });
+const stoppedSchema = z.object({
+  /** Positions are comparable only within one instance of a triad. */
+  instance: z.string(),
+  /** The position of the last entry of the log that the backup was made from. */
+  term: z.int(),
+  index: z.int(),
+  /** The identity keys of the servers whose logs have been compared. */
+  compared: z.array(z.string()),
+});
+const stoppedPartSchema = z.object({ stopped: stoppedSchema.optional() });
+
+/** The header of a backup file. Only `lic backup --stopped` writes `stopped`. */
+export type FileHead = BackupHead & z.infer<typeof stoppedPartSchema>;
+
+export const headLine = (head: FileHead): string => JSON.stringify({ licBackup: format, ...head });
 
 /** `chunk`: in base64. */
 export const ledgerLine = (chunk: string): string => JSON.stringify({ ledger: chunk });
@@ -65,12 +79,12 @@ export async function writeBackup<Verified>(
 }
 
 /** Throws `BACKUP_INVALID`. */
-export async function readBackupHead(path: string): Promise<BackupHead> {
+export async function readBackupHead(path: string): Promise<FileHead> {
   try {
     for await (const [line = ''] of linesIn(path)) {
       const value: unknown = JSON.parse(line);
       const { licBackup } = formatSchema.parse(value);
-      if (licBackup === format) return backupHeadSchema.parse(value);
+      if (licBackup === format) return { ...backupHeadSchema.parse(value), ...stoppedPartSchema.parse(value) };
       throw invalidBackup(path, `it uses format ${licBackup}. Use the version of lic that wrote it.`);
     }
   } catch (error) {
@@ -80,7 +94,7 @@ export async function readBackupHead(path: string): Promise<BackupHead> {
 }
 
 /** Undefined if the file is not a backup. */
-export function backupHeadIn(path: string): Promise<BackupHead | undefined> {
+export function backupHeadIn(path: string): Promise<FileHead | undefined> {
   return readBackupHead(path).catch(() => undefined);
 }
 

@@ -15,17 +15,21 @@ it('a backup carries a triad from its own disks into etcd', { timeout: 60_000 },
   const at = (name: string) => site.folder.at(name);
   const restore = (...more: string[]) =>
     lic('restore', at('backup.gz'), '-c', site.at(2, 'config.yaml'), '--json', ...more);
+  async function backUpStopped(name: string): Promise<void> {
+    for (const rank of site.ranks)
+      expect(await lic('backup', at(name), '--stopped', '-c', site.at(rank, 'config.yaml'))).toMatchObject({ code: 0 });
+  }
   await writeFile(at('policy.yaml'), 'policy: 1\nfeatures: { compare: { max: [{ user: eve, count: 1 }] } }\n');
   for (const command of [
     ['policy', 'apply', at('policy.yaml')],
     ['admin', 'add', 'ann', '--role', 'admin', '-o', at('ann')],
     ['borrow', 'compare', '--for', '1h', '--file', at('borrow')],
     ['consume', 'render', '--count', '7'],
-    ['backup', at('backup.gz')],
   ])
     expect(await site.lic(...command), command.join(' ')).toMatchObject({ code: 0 });
 
   await site.stopAll();
+  await backUpStopped('backup.gz');
   for (const rank of site.ranks) {
     const config = site.at(rank, 'config.yaml');
     const consensus = `consensus: { kind: etcd, endpoints: [${cluster.endpoints}] }\n`;
@@ -47,4 +51,9 @@ it('a backup carries a triad from its own disks into etcd', { timeout: 60_000 },
   ]);
   const { stdout } = await site.lic('backup', at('second.gz'), '--token-file', at('ann'), '--json');
   expect(JSON.parse(stdout)).toMatchObject({ borrows: 1, policyRules: 1, administrators: 1, usageRecordsGone: 0 });
+
+  await site.stopAll();
+  await backUpStopped('from-etcd.gz');
+  const checked = await lic('restore', at('from-etcd.gz'), '--check', '--json');
+  expect(JSON.parse(checked.stdout)).toMatchObject({ ok: true, borrows: 1, administrators: 1 });
 });

@@ -1,4 +1,3 @@
-import { stat } from 'node:fs/promises';
 import { checkServerIdentity, joinLicenses, type VerifiedLicenses, verifyLicenses } from '@lic/core';
 import { needsSharedLog } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
@@ -6,12 +5,11 @@ import { configuredServers } from '../../config/configured-servers.ts';
 import { hasSharedLog, isEtcd } from '../../config/consensus-config.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { licenseFiles } from '../../daemon/license-file.ts';
-import { nearestExisting } from '../../files/nearest-existing.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { probeWelcome, stalledText } from '../../remote/probe.ts';
-import { services } from '../../system/services/this-system.ts';
 import { checkEtcdEmpty } from './etcd-log.ts';
 import type { Backup } from './read-backup.ts';
+import { wrongUserAdvice } from './wrong-user.ts';
 
 /** The server that a backup is restored as, and the license that it will have. */
 export interface RestorePlan {
@@ -36,7 +34,8 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
     throw notPossible(
       `This server stores the replicated log in ${kind}. Restore a backup of ${kind} instead, or configure the server to store the log on disk.`,
     );
-  await checkOwner(config.data);
+  const wrongUser = await wrongUserAdvice(config.data, 'lic restore ...');
+  if (wrongUser !== undefined) throw notPossible(wrongUser);
   const identity = await readIdentity(config.identity);
   const vendorKey = await Promise.all(config.vendorKey.map(readVendorKey));
   const planFor = async (text: string): Promise<RestorePlan> => {
@@ -69,16 +68,6 @@ function newerOf(inBackup: PromiseSettledResult<RestorePlan>, inFile: PromiseSet
     : inFile.value;
 }
 
-/** Refuses to run as root in another user's directory, since the server could not read the restored files. */
-async function checkOwner(data: string): Promise<void> {
-  const directory = nearestExisting(data);
-  const { uid } = await stat(directory);
-  if (process.geteuid?.() === 0 && uid !== 0)
-    throw notPossible(
-      `${directory} belongs to the user with id ${uid}. Run this command as that user, for example: ${services.commands.asServiceAccount('lic restore ...')}`,
-    );
-}
-
 /**
  * A server that still belongs to a triad has newer data than the backup, and would grant the same seats. Returns the
  * names of the servers that did not answer.
@@ -96,7 +85,7 @@ async function checkAllGone({ license }: RestorePlan, config: ServerConfig): Pro
   if (running.length > 0)
     throw notPossible(
       `These servers are running and have data: ${running.join(', ')}. If two servers have data, they resync an empty one automatically. If only one does, run \`lic recover\` on it. ` +
-        'To restore the backup anyway, stop the running servers and move their data directories aside.',
+        'To restore the backup anyway, stop the running servers and move the log and usage directories out of their data directories.',
     );
   const stalled = servers
     .filter(({ answers }) => answers.includes('stalled') && answers.every((answer) => typeof answer === 'string'))

@@ -2,15 +2,14 @@ import { checkUsage, type Ledger, type UsageBreak, type UsageVerdict } from '@li
 import type { OpeningViews } from '@lic/core/internal';
 import { createLedger } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import type { BackupHead } from '@lic/protocol/internal/api';
 import { markOf } from '@lic/server-app/internal';
 import { plain, print, printError } from '../../output/print.ts';
-import { invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
+import { type FileHead, invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
 import { goneRecordsLine } from './copy-usage.ts';
 
 /** A backup that has been read completely, and whose ledger is intact. */
 export interface Backup {
-  readonly head: BackupHead;
+  readonly head: FileHead;
   readonly ledger: Ledger & OpeningViews;
   /** Less than the ledger's count if old records were deleted or lost. */
   readonly usageRecords: number;
@@ -23,12 +22,30 @@ export interface Backup {
   readonly damage: UsageBreak | null;
 }
 
+/** Reads a backup that can be restored. Throws as {@link verifyBackup} does, also if it may lack acknowledged changes. */
+export async function readBackup(path: string): Promise<Backup> {
+  const backup = await verifyBackup(path);
+  const missing = serversToCompare(backup);
+  if (missing.length > 0)
+    throw invalidBackup(
+      path,
+      `it may lack the last changes. First run \`lic backup --stopped\` with this file on ${missing.join(', then on ')}.`,
+    );
+  return backup;
+}
+
+/** The names of the servers that a backup of stopped servers has not been compared with. */
+export function serversToCompare({ head: { stopped }, ledger }: Backup): string[] {
+  if (stopped === undefined) return [];
+  return (ledger.license()?.servers ?? []).filter(({ key }) => !stopped.compared.includes(key)).map(({ name }) => name);
+}
+
 /**
  * Checks the file's checksum, the state hash, and the whole hash chain of the usage record, which must end at the
  * ledger's last record. Throws `BACKUP_INVALID`, except for damage within the chain, since the ledger can still be
  * restored.
  */
-export async function readBackup(path: string): Promise<Backup> {
+export async function verifyBackup(path: string): Promise<Backup> {
   const head = await readBackupHead(path);
   let usageRecords = 0;
   let usageBytes = 0;

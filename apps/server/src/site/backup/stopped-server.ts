@@ -8,10 +8,23 @@ import { UsageDirectory } from '@lic/server-app/internal';
 import { isEtcd } from '../../config/consensus-config.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
-import { headLine, ledgerLine, writeBackup } from './backup-file.ts';
+import { type FileHead, headLine, ledgerLine, writeBackup } from './backup-file.ts';
 import { copyUsage, type UsageCopy } from './copy-usage.ts';
 import { readEtcdLog } from './etcd-log.ts';
-import { readBackup } from './read-backup.ts';
+import { type Backup, verifyBackup } from './read-backup.ts';
+
+/** The result of applying a whole log. */
+export interface ReplayedLog {
+  readonly ledger: Ledger;
+  readonly added: readonly AddedLine[];
+  /** The position of the last entry. In etcd, the term is 0. */
+  readonly last: LogPosition;
+}
+
+export interface LogPosition {
+  readonly term: number;
+  readonly index: number;
+}
 
 /**
  * Writes a backup of a stopped single server, whose data directory the caller has locked. Its log is there or in etcd.
@@ -19,14 +32,24 @@ import { readBackup } from './read-backup.ts';
  * @throws `LOG_DAMAGED`, `BACKUP_INVALID` if the usage record does not fit the log, and the errors of the disk and of etcd.
  */
 export async function backUpStoppedServer(config: ServerConfig, file: string): Promise<void> {
-  const { ledger, added } = await replay(config);
-  const usage = new UsageDirectory(nodeFileSystem(), usageDirectory(config.data));
+  const log = await replayLog(config);
+  await backUpLog(log, config.data, file, { server: log.ledger.license()?.servers[0]?.name ?? '' });
+}
+
+/** Writes a backup of a log, and of the usage record in the locked directory `data`. */
+export async function backUpLog(
+  { ledger, added }: ReplayedLog,
+  data: string,
+  file: string,
+  source: Pick<FileHead, 'server' | 'stopped'>,
+): Promise<Backup> {
+  const usage = new UsageDirectory(nodeFileSystem(), usageDirectory(data));
   await usage.open();
-  const server = ledger.license()?.servers[0]?.name ?? '';
+  const { server } = source;
   const { records } = ledger.usage();
   const head = {
     takenAt: new Date(runtime.now()).toISOString(),
-    server,
+    ...source,
     stateHash: ledger.hash(),
     records,
     license: joinLicenses(ledger.licenseTexts()),
@@ -38,11 +61,11 @@ export async function backUpStoppedServer(config: ServerConfig, file: string): P
     for await (const chunk of ledger.snapshot()) yield [ledgerLine(Buffer.from(chunk).toString('base64'))];
     yield* copyUsage(copies, records, () => {});
   }
-  await writeBackup(file, pages(), readBackup).finally(() => usage.close());
+  return writeBackup(file, pages(), verifyBackup).finally(() => usage.close());
 }
 
-/** Applies the whole log, as the server's next start would: a single server commits every entry that it has stored. */
-async function replay({ data, consensus }: ServerConfig): Promise<{ ledger: Ledger; added: readonly AddedLine[] }> {
+/** Applies the whole log, as the server would if it were elected: a leader commits every entry that it has stored. */
+export async function replayLog({ data, consensus }: ServerConfig): Promise<ReplayedLog> {
   // The server has verified each license before it wrote it into its log.
   const ledger = createLedger({ verifyLicense: () => {} });
   const added: AddedLine[] = [];
@@ -63,13 +86,15 @@ async function replay({ data, consensus }: ServerConfig): Promise<{ ledger: Ledg
       added.push(...ledger.apply(entry.index, entry.data).lines);
     },
   };
+  let term = 0;
   if (isEtcd(consensus)) await readEtcdLog(consensus, reader);
-  else await readLocalLog(logDirectory(data), reader);
+  else term = await readLocalLog(logDirectory(data), reader);
   if (ledger.license() === null) throw new LicError('LOG_DAMAGED', `The log in ${place} is missing or empty.`);
-  return { ledger, added };
+  return { ledger, added, last: { term, index: lastIndex } };
 }
 
-async function readLocalLog(directory: string, reader: LogReader): Promise<void> {
+/** Returns the term of the last entry. */
+async function readLocalLog(directory: string, reader: LogReader): Promise<number> {
   const store = fileLogStore({ directory, runtime });
   const { entries, damage } = await store.open();
   try {
@@ -78,6 +103,7 @@ async function readLocalLog(directory: string, reader: LogReader): Promise<void>
     const snapshot = await store.readSnapshot();
     if (snapshot !== undefined) await reader.onSnapshot(snapshot.chunks, snapshot.meta.index);
     for (const entry of entries) await reader.onEntry(entry);
+    return Math.max(snapshot?.meta.term ?? 0, entries.at(-1)?.term ?? 0);
   } finally {
     await store.close();
   }

@@ -85,7 +85,7 @@ async function hasRecords(data: string): Promise<boolean> {
   return false;
 }
 
-async function readInstance(data: string): Promise<StoredInstance | undefined> {
+export async function readInstance(data: string): Promise<StoredInstance | undefined> {
   try {
     const owner = await peekOwner(nodeFileSystem(), logDirectory(data));
     if (owner === undefined) return undefined;
