@@ -69,11 +69,21 @@ const opening = z
   })
   .optional();
 
+/** Whom a request is for. A client sends these fields only to servers that announce `holderFields`. */
+const holder = {
+  /** The user and the project that hold the seats. Each defaults to the session's. */
+  user: nameSchema.optional(),
+  project: nameSchema.optional(),
+  /** Free text for finding one operation, such as a trace id. */
+  label: z.string().min(1).max(protocolLimits.labelCharsMax).optional(),
+};
+
 /** Requests seats. A checkout uses one sequence number for each feature, starting at `seq`. */
 export const checkoutSchema = z.strictObject({
   t: z.literal('checkout'),
   ...sessionRequest,
   ...checkoutItem,
+  ...holder,
   opening,
   /**
    * Further features, which are granted together with the first or not at all. No feature may be named twice, and only
@@ -119,6 +129,7 @@ export const borrowSchema = z.strictObject({
 export const consumeSchema = z.strictObject({
   t: z.literal('consume'),
   ...sessionRequest,
+  ...holder,
   opening,
   /** A random id from the client. Units are used once for each id, whichever session asks. */
   consumption: id128Schema,

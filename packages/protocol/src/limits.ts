@@ -25,6 +25,8 @@ export const protocolLimits = {
   /** The maximum length of a policy file. */
   policyCharsMax: policyLimits.charsMax,
   nameCharsMax: 128,
+  /** The maximum length of the label of a checkout or a consumption. */
+  labelCharsMax: 256,
   /** The longest wait in a queue: one day. */
   waitMsMax: 86_400_000,
   /** The longest borrow: 366 days. */

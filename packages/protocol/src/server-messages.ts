@@ -65,6 +65,8 @@ export const welcomeSchema = z.object({
   avoid: z.boolean().optional(),
   /** Always true: a checkout may have `booking` and `book`. Clients refuse a server that lacks it as too old. */
   bookings: z.boolean().optional(),
+  /** Set if the servers honor `user`, `project` and `label` in a checkout and a consumption. */
+  holderFields: z.boolean().optional(),
   /** All servers, with the addresses that clients may connect to. */
   servers: z.array(controlHintSchema),
   /** The timing that the server asks its clients to use. */
@@ -83,8 +85,8 @@ export const welcomeSchema = z.object({
 });
 
 /**
- * Sent to all clients of all servers when the leader, `relays` or `avoid` changes. Without `relays`, sessions that were
- * bound through this stand-by are no longer bound.
+ * Sent to all clients of all servers when the leader, `relays`, `avoid` or `holderFields` changes. Without `relays`,
+ * sessions that were bound through this stand-by are no longer bound.
  */
 export const controlMessageSchema = z.object({
   t: z.literal('control'),
@@ -93,6 +95,7 @@ export const controlMessageSchema = z.object({
   control: controlHintSchema.nullable(),
   relays: z.boolean().optional(),
   avoid: z.boolean().optional(),
+  holderFields: z.boolean().optional(),
 });
 
 /** Leadership is about to be transferred: finish pending requests, then connect to `to`. */
