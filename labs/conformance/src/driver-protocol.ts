@@ -7,6 +7,7 @@ export const handleMax = 65_535;
 const handle = z.int().min(1).max(handleMax);
 const strings = z.array(z.string());
 const counts = { count: z.int().optional(), countMin: z.int().optional() };
+const holder = { user: z.string().optional(), project: z.string().optional(), label: z.string().optional() };
 const trust = { vendorKeys: strings, revokedLicenses: strings.optional(), revokedServerKeys: strings.optional() };
 
 const request = z.strictObject({
@@ -43,6 +44,7 @@ export const commandSchema = z.discriminatedUnion('do', [
     requests: z.array(request),
     waitMs: z.int().optional(),
     orBorrowed: z.string().optional(),
+    ...holder,
   }),
   command('features', { client: handle }),
   command('install', { client: handle, text: z.string() }),
@@ -56,7 +58,7 @@ export const commandSchema = z.discriminatedUnion('do', [
   command('holds', { seat: handle }),
   command('active', { seat: handle }),
   command('checkin', { seat: handle }),
-  command('consume', { client: handle, feature: z.string(), ...counts }),
+  command('consume', { client: handle, feature: z.string(), ...counts, ...holder }),
   command('borrow', { client: handle, file: z.string(), feature: z.string(), count: counts.count, forMs: z.int() }),
   command('openBorrow', {
     seat: handle,

@@ -6,7 +6,14 @@ import type { Listenable } from './events/emitter.ts';
 import type { Grant } from './grants/grant.ts';
 import type { LicensedFeature } from './licenses/licensed-features.ts';
 import type { ClientEvent } from './logic/outputs.ts';
-import type { BookOptions, BorrowOptions, CheckoutOptions, ConsumeOptions, FeatureRequest } from './options/options.ts';
+import type {
+  BookOptions,
+  BorrowOptions,
+  CheckoutAllOptions,
+  CheckoutOptions,
+  ConsumeOptions,
+  FeatureRequest,
+} from './options/options.ts';
 
 /**
  * The events of a client, for logs and tools. A product reacts to {@link GrantEvents} instead.
@@ -65,10 +72,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * order of `wanted`; each is checked in separately. Rejects like {@link Client.checkout}, with the denial of the
    * first feature that was denied.
    */
-  checkoutAll(
-    wanted: readonly FeatureRequest[],
-    options?: Pick<CheckoutOptions, 'signal' | 'failFast'>,
-  ): Promise<readonly Grant[]>;
+  checkoutAll(wanted: readonly FeatureRequest[], options?: CheckoutAllOptions): Promise<readonly Grant[]>;
   /**
    * Checks out a feature, runs `operation` with the grant, and checks the grant in, even if the operation throws.
    * Resolves to the operation's result. Losing the seat does not interrupt the operation, so it should watch

@@ -41,6 +41,7 @@ import {
   agentDefault,
   type BookOptions,
   type BorrowOptions,
+  type CheckoutAllOptions,
   type CheckoutOptions,
   type ClientOptions,
   type ConsumeOptions,
@@ -214,9 +215,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
 
   async #take(feature: string, options: CheckoutOptions): Promise<Grant> {
     checkCall('checkout', options);
-    const { wait = 0, failFast, orBorrowed } = options;
+    const { wait = 0, failFast, orBorrowed, user, project, label } = options;
     // Keep this order: adding a field to a spread object would take longer than the rest of the call.
-    const wanted = { waitMs: wait, failFast, ...checkedRequest(feature, options) };
+    const wanted = { waitMs: wait, failFast, user, project, label, ...checkedRequest(feature, options) };
     if (orBorrowed === undefined) return this.#checkout(wanted, options);
     checkStore(orBorrowed, 'orBorrowed');
     this.#requireVendorKey();
@@ -230,20 +231,19 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.#call<Grant>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), options);
   }
 
-  async checkoutAll(
-    wanted: readonly FeatureRequest[],
-    options: Pick<CheckoutOptions, 'signal' | 'failFast'> = {},
-  ): Promise<readonly Grant[]> {
+  async checkoutAll(wanted: readonly FeatureRequest[], options: CheckoutAllOptions = {}): Promise<readonly Grant[]> {
     checkCall('checkoutAll', options);
-    const { signal, failFast } = options;
+    const { signal, failFast, user, project, label } = options;
+    const holder = { user, project, label };
     const [first, ...more] = checkedSeveral(wanted);
     if (first === undefined) return [];
-    if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], signal, failFast })];
+    if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], ...holder, signal, failFast })];
     const grants = await this.#call<readonly Grant[]>(
-      (call) => this.#driver.input({ kind: 'checkout', call, wanted: { ...first, more, waitMs: 0, failFast } }),
+      (call) =>
+        this.#driver.input({ kind: 'checkout', call, wanted: { ...first, ...holder, more, waitMs: 0, failFast } }),
       { signal },
     );
-    return grants.map((grant, at) => this.#retaken?.keep(grant, wanted[at]) ?? grant);
+    return grants.map((grant, at) => this.#retaken?.keep(grant, { ...wanted[at], ...holder }) ?? grant);
   }
 
   async book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]> {
@@ -268,9 +268,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
 
   async consume(feature: string, options: ConsumeOptions = {}): Promise<Consumed> {
     checkCall('consume', options);
-    const { signal } = options;
+    const { signal, user, project, label } = options;
     const consumption = base64url(this.#runtime.random(16));
-    const wanted = { waitMs: 0, consumption, ...checkedRequest(feature, options) };
+    const wanted = { waitMs: 0, consumption, user, project, label, ...checkedRequest(feature, options) };
     return this.#call<Consumed>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal });
   }
 

@@ -29,11 +29,13 @@ export type { GrantState } from './logic/grants/holding.ts';
 export type {
   BookOptions,
   BorrowOptions,
+  CheckoutAllOptions,
   CheckoutOptions,
   ClientLogger,
   ClientOptions,
   ConsumeOptions,
   FeatureRequest,
+  HolderOptions,
   Identity,
   Revoked,
   SeatOptions,

@@ -220,6 +220,7 @@ export const errorCodes = [
   'UNKNOWN_KEY',
   'UNKNOWN_SERVER',
   'UNKNOWN_SESSION',
+  'UPGRADE_REQUIRED',
   'USAGE',
   'USAGE_FILE_GONE',
   'USAGE_RECORD_BEHIND',

@@ -43,7 +43,9 @@ function open(command: Fields<'open'>): void {
   clients.set(command.client, createClient({ ...options, ...trustOf(command) }));
 }
 
-async function checkout(call: number, { client, requests, waitMs, orBorrowed }: Fields<'checkout'>): Promise<object> {
+async function checkout(call: number, command: Fields<'checkout'>): Promise<object> {
+  const { client, requests, waitMs, orBorrowed, user, project, label } = command;
+  const holder = { user, project, label };
   const abort = new AbortController();
   checkouts.set(call, abort);
   const wanted = requests.map(({ seat: _, ...request }) => request);
@@ -53,8 +55,8 @@ async function checkout(call: number, { client, requests, waitMs, orBorrowed }: 
   const how = { wait: waitMs, signal: abort.signal, onQueued, orBorrowed: store };
   const granted =
     wanted.length > 1
-      ? await find(clients, client).checkoutAll(wanted)
-      : [await find(clients, client).checkout(feature, { ...options, ...how })];
+      ? await find(clients, client).checkoutAll(wanted, holder)
+      : [await find(clients, client).checkout(feature, { ...options, ...holder, ...how })];
   return { seats: granted.map((grant, at) => watch(requests[at]?.seat ?? 0, grant)) };
 }
 
@@ -125,8 +127,8 @@ async function carryOut(id: number, fields: object): Promise<unknown> {
     case 'checkin':
       return borrows.get(command.seat)?.close() ?? find(grants, command.seat).checkin();
     case 'consume': {
-      const { client, feature, count, countMin } = command;
-      return find(clients, client).consume(feature, { count, countMin });
+      const { client, feature, count, countMin, user, project, label } = command;
+      return find(clients, client).consume(feature, { count, countMin, user, project, label });
     }
     case 'borrow': {
       const { client, feature, file, count, forMs } = command;

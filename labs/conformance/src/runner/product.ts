@@ -9,6 +9,7 @@ import type { Trace } from './trace.ts';
 /** The seats of one feature that a product asks for. */
 export type SeatRequest = Omit<Fields<'checkout'>['requests'][number], 'seat'>;
 
+type Holder = Pick<Fields<'checkout'>, 'user' | 'project' | 'label'>;
 type CheckoutFields = Pick<Fields<'checkout'>, 'waitMs' | 'orBorrowed'>;
 
 /** The pause between two questions whether a seat is held. */
@@ -163,8 +164,8 @@ export class Product {
     return watchStall(this.#channel.driver.pid);
   }
 
-  checkoutAll(requests: readonly SeatRequest[]): Promise<readonly Seat[]> {
-    const call = this.#checkout(requests);
+  checkoutAll(requests: readonly SeatRequest[], holder: Holder = {}): Promise<readonly Seat[]> {
+    const call = this.#checkout(requests, holder);
     return Promise.all(requests.map((_, position) => Seat.of(this.#channel, call, position)));
   }
 
@@ -182,8 +183,8 @@ export class Product {
     };
   }
 
-  consume(feature: string, counts: { count?: number; countMin?: number } = {}): Promise<Answer> {
-    return answerTo(this.#send({ do: 'consume', client: this.#client, feature, ...counts }));
+  consume(feature: string, options: Omit<Fields<'consume'>, 'client' | 'feature'> = {}): Promise<Answer> {
+    return answerTo(this.#send({ do: 'consume', client: this.#client, feature, ...options }));
   }
 
   async borrow(options: Omit<Fields<'borrow'>, 'client'>): Promise<void> {
@@ -236,7 +237,7 @@ export class Product {
     await answerTo(this.#send({ do: 'close', client: this.#client }));
   }
 
-  #checkout(wanted: readonly SeatRequest[], fields?: CheckoutFields): Call {
+  #checkout(wanted: readonly SeatRequest[], fields?: CheckoutFields & Holder): Call {
     const requests = wanted.map((request) => ({ seat: this.#channel.driver.newHandle(), ...request }));
     return this.#send({ do: 'checkout', client: this.#client, requests, ...fields });
   }

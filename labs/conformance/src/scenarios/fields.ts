@@ -18,7 +18,7 @@ const request: Required<SeatRequest> = {
   version: '11.0',
   releasedAt: '2025-01-01',
 };
-const units: All<'consume', 'client' | 'feature'> = { count: 3, countMin: 2 };
+const units: All<'consume', 'client' | 'feature' | 'user' | 'project' | 'label'> = { count: 3, countMin: 2 };
 const loan: All<'borrow', 'client' | 'file'> = { feature: 'compare', count: 2, forMs: dayMs };
 
 const licensed = [

@@ -7,6 +7,7 @@ import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
 import { fieldScenarios } from './fields.ts';
 import { grantScenarios } from './grants.ts';
+import { holderScenarios } from './holders.ts';
 import { installingScenarios } from './installing.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
@@ -30,6 +31,7 @@ export const scenarios: readonly Scenario[] = [
   ...licenseScenarios,
   ...failoverScenarios,
   ...fieldScenarios,
+  ...holderScenarios,
   ...wireScenarios,
   ...environmentScenarios,
   ...bookingScenarios,

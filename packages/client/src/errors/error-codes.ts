@@ -29,6 +29,11 @@ export const clientErrorCodes = {
   LICENSE_REVOKED: { retryable: false },
   /** A server is too old for this client, or has no protocol version in common with it. */
   PROTOCOL_UNSUPPORTED: { retryable: false },
+  /**
+   * The request has `user` or `project`, and the servers are too old for them, or their upgrade is not finalized.
+   * Nothing was sent.
+   */
+  UPGRADE_REQUIRED: { retryable: false },
   /** This platform can't verify signatures: an old browser, or a page loaded over plain http. */
   CRYPTO_UNSUPPORTED: { retryable: false },
   /** No address is usable from here. For example, a page loaded over https may only connect to `wss:`. */

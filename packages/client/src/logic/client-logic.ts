@@ -14,6 +14,7 @@ import { LinkInputs } from './link-inputs.ts';
 import type { HandlerContext } from './message-handlers.ts';
 import { beatDueMs, isCallPending, isSessionWanted, needOf } from './needs.ts';
 import type { Output } from './outputs.ts';
+import { upgradeRequired } from './servers/failures.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
 import { isHealthy, lastTriesFromMs, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
@@ -308,7 +309,13 @@ export class ClientLogic {
     }
     this.#deadlines.noteHealth(isSessionWanted(this.#context) && !isHealthy(view, nowMs), nowMs);
     this.#sessionEnds.noteLeftover();
-    this.#session.flush(nowMs);
+    const unsupported = this.#session.flush(this.#links, nowMs);
+    if (unsupported.length > 0) {
+      for (const request of unsupported) this.#checkouts.refused(request, upgradeRequired);
+      // The client may need no server any more.
+      this.#settle();
+      return;
+    }
     if (this.#session.requests.isOpening) this.#session.holdings.watchClocks(this.#clocks);
     if (nowMs >= beatDueMs(this.#context, this.#settings.leaseMs)) this.#session.beat(nowMs);
     this.#sessionless.flush(this.#links, nowMs);

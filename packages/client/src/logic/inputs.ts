@@ -45,6 +45,8 @@ export interface WantedFeature {
   readonly releasedAt?: string | undefined;
   readonly display?: string | undefined;
   readonly shareKey?: string | undefined;
+  /** The user that the request is for, if the product names one. */
+  readonly user?: string | undefined;
   readonly count: number;
   /** The smallest acceptable count. Default: `count`. */
   readonly countMin?: number | undefined;
@@ -54,6 +56,8 @@ export interface WantedFeature {
 
 /** A checkout, borrow or consumption. */
 export interface Wanted extends WantedFeature {
+  readonly project?: string | undefined;
+  readonly label?: string | undefined;
   /** Further features, granted together or not at all. */
   readonly more?: readonly WantedFeature[] | undefined;
   /** How long the checkout may wait in the queue, ms. With 0, it does not queue. */

@@ -3,13 +3,13 @@ import type { ClientMessage } from '@lic/protocol';
 import type { CheckoutMessage, ResumeMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Identity } from '../options/options.ts';
-import { RequestQueue } from './calls/request-queue.ts';
+import { type Request, RequestQueue } from './calls/request-queue.ts';
 import type { Entropy } from './entropy.ts';
 import { Holdings } from './grants/holdings.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { Clocks, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
-import type { ServerLink } from './servers/server-links.ts';
+import type { ServerLink, ServerLinks } from './servers/server-links.ts';
 
 /** The connection that the session is bound to, with the term of its server at the time. */
 export interface BoundLink {
@@ -249,13 +249,23 @@ export class Session {
     this.unbind();
   }
 
-  /** Sends what may be sent now. */
-  flush(nowMs: number): void {
+  /** Sends what may be sent now. Returns the requests that the server does not support, which were dropped. */
+  flush(links: Pick<ServerLinks, 'get'>, nowMs: number): readonly Request[] {
     const target = this.#binding === null ? this.#bound : this.#binding.isOpening ? this.#binding : null;
-    if (target === null || !this.requests.hasUnsent) return;
+    const link = target === null ? undefined : links.get(target.link);
+    if (link === undefined || !this.requests.hasUnsent) return [];
+    const { hasHolderFields } = link;
     const { booking } = this.#parts;
-    const envelope = { session: this.id, epoch: this.#epoch, booking, opening: () => this.#opening() };
-    this.requests.flush(nowMs, envelope, this.#parts.nextId, (message) => this.#send(target.link, message));
+    const envelope = { session: this.id, epoch: this.#epoch, booking, hasHolderFields, opening: () => this.#opening() };
+    const unsupported = this.requests.flush(nowMs, envelope, this.#parts.nextId, (message) =>
+      this.#send(link.id, message),
+    );
+    // No request was left to open the session, so no answer will come.
+    if (this.requests.isUnused) {
+      link.hasBindingOut = false;
+      this.unbind();
+    }
+    return unsupported;
   }
 
   #opening(): NonNullable<CheckoutMessage['opening']> {

@@ -5,7 +5,14 @@ import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { ClientError } from '../errors/errors.ts';
 import type { WantedFeature } from '../logic/inputs.ts';
 import { optionNames } from './option-names.ts';
-import type { BorrowOptions, CheckoutOptions, ClientOptions, FeatureRequest, Identity } from './options.ts';
+import type {
+  BorrowOptions,
+  CheckoutOptions,
+  ClientOptions,
+  FeatureRequest,
+  HolderOptions,
+  Identity,
+} from './options.ts';
 
 /**
  * Validates the options at run time, for products in plain JavaScript. Keys, transports and the logger are checked
@@ -63,18 +70,29 @@ export function checkOptions(options: unknown, call: string, known: ReadonlySet<
   }
 }
 
-/** Checks a call's option names and its options for waiting. Throws the signal's reason if it is already aborted. */
+/**
+ * Checks a call's option names, its holder and its options for waiting. Throws the signal's reason if it is already
+ * aborted.
+ */
 export function checkCall(
   call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow',
   options: CheckoutOptions,
 ): void {
   checkOptions(options, call, optionNames[call]);
+  checkHolder(options);
   const { wait, failFast, signal, onQueued } = options;
   if (wait !== undefined) checkNumber(wait, 'wait', 0, protocolLimits.waitMsMax);
   if (failFast !== undefined && typeof failFast !== 'boolean') throw mustBe('failFast', 'true or false', failFast);
   if (onQueued && typeof onQueued !== 'function') throw mustBe('onQueued', 'a function', onQueued);
   if (signal && typeof signal.throwIfAborted !== 'function') throw mustBe('signal', 'an AbortSignal', signal);
   signal?.throwIfAborted();
+}
+
+function checkHolder({ user, project, label }: HolderOptions): void {
+  if (user !== undefined) checkName(user, 'user');
+  if (project !== undefined) checkName(project, 'project');
+  if (label !== undefined && (typeof label !== 'string' || label.length > protocolLimits.labelCharsMax))
+    throw mustBe('label', `a string of at most ${protocolLimits.labelCharsMax} characters`, label);
 }
 
 export function checkOperation(operation: unknown): void {

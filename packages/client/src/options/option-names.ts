@@ -1,6 +1,7 @@
 import type {
   BookOptions,
   BorrowOptions,
+  CheckoutAllOptions,
   CheckoutOptions,
   ClientOptions,
   ConsumeOptions,
@@ -22,6 +23,8 @@ const request = {
   count: true,
   countMin: true,
 } as const;
+
+const holder = { user: true, project: true, label: true } as const;
 
 /** The options that each call knows. */
 export const optionNames = {
@@ -45,14 +48,15 @@ export const optionNames = {
   request: namesOf<FeatureRequest>(request),
   checkout: namesOf<CheckoutOptions>({
     ...request,
+    ...holder,
     wait: true,
     failFast: true,
     orBorrowed: true,
     signal: true,
     onQueued: true,
   }),
-  checkoutAll: new Set(['signal', 'failFast']),
+  checkoutAll: namesOf<CheckoutAllOptions>({ ...holder, signal: true, failFast: true }),
   book: namesOf<BookOptions>({ key: true, takeOver: true, wait: true, signal: true, onQueued: true }),
-  consume: namesOf<ConsumeOptions>({ ...request, signal: true }),
+  consume: namesOf<ConsumeOptions>({ ...request, ...holder, signal: true }),
   borrow: namesOf<BorrowOptions>({ ...request, store: true, for: true, until: true, signal: true }),
 };

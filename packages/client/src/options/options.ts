@@ -153,8 +153,29 @@ export interface FeatureRequest extends SeatOptions {
   readonly feature: string;
 }
 
+/**
+ * The options with which a service says whom a request is for. Local licenses, trials and borrowed seats ignore them.
+ */
+export interface HolderOptions {
+  /**
+   * The user who holds the seats or uses the units, for the policy, named and shared seats, the status and reports. 1 to
+   * 128 characters. The call fails with `UPGRADE_REQUIRED` if the servers don't support it. Default: `identity.user`.
+   */
+  readonly user?: string | undefined;
+  /** The project that the use is booked to, with the same rules as `user`. Default: `identity.project`. */
+  readonly project?: string | undefined;
+  /**
+   * Free text for finding one operation in the status and the usage record, such as a trace id. At most 256 characters.
+   * It is left out if it is empty, or if the servers don't support it.
+   */
+  readonly label?: string | undefined;
+}
+
+/** Options of {@link Client.checkoutAll}. They apply to all its features. */
+export interface CheckoutAllOptions extends HolderOptions, Pick<CheckoutOptions, 'signal' | 'failFast'> {}
+
 /** Options of {@link Client.checkout}. */
-export interface CheckoutOptions extends SeatOptions {
+export interface CheckoutOptions extends SeatOptions, HolderOptions {
   /**
    * How long to wait in the queue if too few seats are free, in milliseconds, up to one day. The call is then denied
    * with `WAIT_OVER`. The wait also covers servers that have not opened for checkouts yet. Default: 0, so the call is
@@ -204,7 +225,7 @@ export interface BookOptions extends Pick<CheckoutOptions, 'wait' | 'signal' | '
 }
 
 /** Options of {@link Client.consume}. `count` and `countMin` are units. */
-export interface ConsumeOptions extends Omit<SeatOptions, 'display' | 'shareKey'> {
+export interface ConsumeOptions extends Omit<SeatOptions, 'display' | 'shareKey'>, HolderOptions {
   /** Aborts the call, which rejects with the signal's reason. Units used meanwhile are given back. */
   readonly signal?: AbortSignal;
 }

@@ -68,3 +68,25 @@ it('never throws on generated input, and covers no more than the count', () => {
     generatedInput(process.env, 300),
   );
 });
+
+it('reads the shares of a replaced pool only once, however many grants follow', () => {
+  let reads = 0;
+  const shareOf = (key: string): PoolUse['share'] => ({
+    get key() {
+      reads += 1;
+      return key;
+    },
+    sharersMax: Infinity,
+  });
+  const held = new SeatTally();
+  for (let user = 0; user < 100; user++) held.add({ pool: 'old', count: 1, share: shareOf(`user-${user}`) });
+  const grant = (user: string): number => {
+    const use = { pool: 'new', count: 1, share: { key: user, sharersMax: Infinity } };
+    const { seats } = held.with(use, (pool) => pool === 'old');
+    held.add(use);
+    return seats;
+  };
+  expect(grant('user-0')).toBe(100);
+  reads = 0;
+  expect([grant('ann'), grant('user-1'), grant('bob'), reads]).toEqual([101, 101, 102, 0]);
+});

@@ -1,6 +1,8 @@
 import { compareParsed, readVersion } from '../license/feature-versions.ts';
 import type { SuppliedFeature } from '../license/packages.ts';
 import { endText, featureSupportEndMs, releaseMs } from '../license/validity.ts';
+import { foldCase } from '../policy/fold-case.ts';
+import { withoutQualifiers } from '../policy/user-domains.ts';
 import {
   type Claim,
   type ClaimAnswer,
@@ -121,17 +123,24 @@ function useOf({ pool, price = 1 }: EntitledSource, claim: Claim): PoolUse {
 }
 
 /**
- * The key under which a request shares seats. User and host are the same for all grants of a client, so their values
- * are not part of the key. The sharing terms are part of it, as in the ledger: seats are not shared with grants from a
- * license with other terms.
+ * The key under which a request shares seats. The host is the same for all grants of a client, so it is not part of the
+ * key. The sharing terms are part of it, as in the ledger: seats are not shared with grants from a license with other
+ * terms.
  */
-function shareOf({ sharing }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
+function shareOf({ sharing }: EntitledPool, { display, shareKey, user = '' }: ClaimRequest): PoolUse['share'] {
   const { fields, sharersMax } = sharing;
   if (fields.length === 0) return undefined;
   const values = [fields.includes('display') ? display : '', fields.includes('key') ? shareKey : ''];
   // A request that leaves out one of the fields shares with nobody.
   if (values.includes(undefined)) return undefined;
-  return { key: JSON.stringify([fields, sharersMax, ...values]), sharersMax: sharersMax || Infinity };
+  const login = fields.includes('user') ? loginOf(user) : '';
+  return { key: JSON.stringify([fields, sharersMax, login, ...values]), sharersMax: sharersMax || Infinity, user };
+}
+
+/** The client does not know the policy, so all names that any policy could treat as one user share their seats. */
+function loginOf(user: string): string {
+  const [, login] = withoutQualifiers(user);
+  return foldCase(login);
 }
 
 function checkKind({ metered }: SuppliedFeature, { kind, answer }: NewClaim): NotCovered | undefined {

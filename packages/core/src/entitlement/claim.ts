@@ -9,6 +9,8 @@ export interface ClaimRequest {
   readonly releasedAt?: string | undefined;
   readonly display?: string | undefined;
   readonly shareKey?: string | undefined;
+  /** The user that the request names. Undefined for the client's own user. */
+  readonly user?: string | undefined;
   readonly count: number;
   readonly countMin?: number | undefined;
 }

@@ -6,8 +6,11 @@ export interface PoolUse {
   readonly pool: string;
   /** The amount taken, in the pool's own seats, tokens or units. */
   readonly count: number;
-  /** Uses of a pool with the same key share their seats, up to `sharersMax` at a time. Undefined if not shared. */
-  readonly share: { readonly key: string; readonly sharersMax: number } | undefined;
+  /**
+   * Uses of a pool with the same key share their seats, up to `sharersMax` at a time. `user` is spelled as in the
+   * request. Undefined if not shared.
+   */
+  readonly share: { readonly key: string; readonly sharersMax: number; readonly user?: string } | undefined;
 }
 
 /** The state of a pool with one more use. */
@@ -16,7 +19,7 @@ export interface TalliedSeats {
   readonly seats: number;
   /** How many of these seats the new use adds. */
   readonly added: number;
-  /** The number of uses with the same share key, including the new use. */
+  /** The number of uses with the same share key and the same spelling of the user, including the new use. */
   readonly sharers: number;
 }
 
@@ -30,6 +33,11 @@ interface SharedUses {
   readonly sharers: Sharers;
 }
 
+interface Merge {
+  readonly pools: readonly string[];
+  readonly tally: SeatTally;
+}
+
 const noSharers: Sharers = new Map();
 
 /**
@@ -39,32 +47,45 @@ const noSharers: Sharers = new Map();
 export class SeatTally {
   readonly #seats = new SmallMap<string, number>();
   readonly #shared = new SmallMap<string, SharedUses>();
+  /** The number of shared uses, by {@link sharerKey}. */
+  readonly #sharers = new SmallMap<string, number>();
+  /** For each pool that has replaced others, their common tally. It is kept up to date, since building it is O(users). */
+  readonly #merges = new SmallMap<string, Merge>();
 
   /**
    * What the pool's tally would be with one more use. `isReplaced` selects other pools whose uses count for this one.
    */
   with(use: PoolUse, isReplaced?: (pool: string) => boolean): TalliedSeats {
     const replaced = [...this.#seats.keys()].filter((pool) => pool !== use.pool && isReplaced?.(pool) === true);
-    if (replaced.length > 0) return this.#merged([use.pool, ...replaced], use.pool).with(use);
-    if (use.share === undefined)
-      return { seats: (this.#seats.get(use.pool) ?? 0) + use.count, added: use.count, sharers: 1 };
-    const { added, sharers } = this.#change(use, 1);
-    let uses = 0;
-    for (const ofCount of sharers.values()) uses += ofCount;
-    return { seats: (this.#seats.get(use.pool) ?? 0) + added, added, sharers: Math.max(1, uses) };
+    const pools = [use.pool, ...replaced];
+    const tally = replaced.length > 0 ? this.#merged(pools, use.pool) : this;
+    const { added } = tally.#change(use, 1);
+    const { share } = use;
+    let sharers = 1;
+    if (share !== undefined) for (const pool of pools) sharers += this.#sharers.get(sharerKey(pool, share)) ?? 0;
+    return { seats: (tally.#seats.get(use.pool) ?? 0) + added, added, sharers };
   }
 
   add(use: PoolUse): void {
-    this.#apply(use, 1);
+    this.#count(use, 1);
   }
 
   /** Removes a use that was added. */
   remove(use: PoolUse): void {
-    this.#apply(use, -1);
+    this.#count(use, -1);
   }
 
-  /** A tally that has the uses of these pools in a single pool. */
+  #count(use: PoolUse, uses: number): void {
+    this.#apply(use, uses);
+    if (use.share !== undefined) addTo(this.#sharers, sharerKey(use.pool, use.share), uses);
+    for (const [into, { pools, tally }] of this.#merges.entries())
+      if (pools.includes(use.pool)) tally.#apply({ ...use, pool: into }, uses);
+  }
+
+  /** A tally that has the seats of these pools in a single pool. */
   #merged(pools: readonly string[], into: string): SeatTally {
+    const known = this.#merges.get(into);
+    if (known?.pools.join() === pools.join()) return known.tally;
     const merged = new SeatTally();
     let unshared = pools.reduce((seats, pool) => seats + (this.#seats.get(pool) ?? 0), 0);
     for (const { pool, share, sharers } of this.#shared.values()) {
@@ -73,15 +94,14 @@ export class SeatTally {
       for (const [count, uses] of sharers) merged.#apply({ pool: into, count, share }, uses);
     }
     merged.add({ pool: into, count: unshared, share: undefined });
+    this.#merges.set(into, { pools, tally: merged });
     return merged;
   }
 
   #apply(use: PoolUse, uses: number): void {
     const { added, sharers } = this.#change(use, uses);
-    const seats = (this.#seats.get(use.pool) ?? 0) + added;
-    if (seats > 0) this.#seats.set(use.pool, seats);
-    else this.#seats.delete(use.pool);
     const { pool, share } = use;
+    addTo(this.#seats, pool, added);
     if (share === undefined) return;
     if (sharers.size > 0) this.#shared.set(`${pool} ${share.key}`, { pool, share, sharers });
     else this.#shared.delete(`${pool} ${share.key}`);
@@ -94,6 +114,17 @@ export class SeatTally {
     if (sharers.get(count) === 0) sharers.delete(count);
     return { added: packedSeats(sharers, share.sharersMax) - packedSeats(before, share.sharersMax), sharers };
   }
+}
+
+/** A policy may treat two spellings as two users, each of whom may reach a named user's limit. */
+function sharerKey(pool: string, { key, user = '' }: SharedUses['share']): string {
+  return `${pool} ${key} ${user}`;
+}
+
+function addTo(counts: SmallMap<string, number>, key: string, change: number): void {
+  const count = (counts.get(key) ?? 0) + change;
+  if (count > 0) counts.set(key, count);
+  else counts.delete(key);
 }
 
 /**

@@ -4,10 +4,11 @@ import type { WireDenial } from '@lic/protocol';
 import type { WireConsumption, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
-import type { CallId, Wanted } from '../inputs.ts';
+import type { CallId, Wanted, WantedFeature } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { Session } from '../session.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from '../timing.ts';
+import { bodyOf } from './request-body.ts';
 import { numbersOf, type Request } from './request-queue.ts';
 
 /** A product's call for seats. */
@@ -141,7 +142,7 @@ export class Checkouts {
     const checkout = this.#take(seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
     const { call, wanted } = checkout;
-    const offers = grants.map((grant, at) => ({ grant, request: (at > 0 && wanted.more?.[at - 1]) || wanted }));
+    const offers = grants.map((grant, at) => ({ grant, request: featureAt(wanted, at) }));
     const covered = checkOffers(offers, holdings, check);
     if ('reason' in covered) {
       this.#fail(checkout, notCoveredFailure(covered, wanted.feature));
@@ -221,7 +222,7 @@ export class Checkouts {
     } else this.#fail(checkout, { code: 'DENIED', denial });
   }
 
-  /** Fails a checkout that the servers refused permanently. */
+  /** Fails a checkout that the servers refused permanently, or that they don't support. */
   refused(request: Request, failure: Failure): void {
     const checkout = this.#take(request.seq, request);
     if (checkout !== undefined) this.#fail(checkout, failure);
@@ -366,6 +367,12 @@ export class Checkouts {
 
 const waitEndMs = ({ startedMs, wanted }: Checkout): number => startedMs + wanted.waitMs + waitGraceMs;
 
+/** The request that a checkout's grant with this index answers. */
+function featureAt(wanted: Wanted, at: number): WantedFeature {
+  const further = at === 0 ? undefined : wanted.more?.[at - 1];
+  return further === undefined ? wanted : { ...further, user: wanted.user };
+}
+
 /** The id of an aborted borrow or consumption, which may outlast the session. */
 function abandonedId({ wanted, isAbandoned }: Checkout): string | undefined {
   return isAbandoned ? (wanted.borrow?.borrow ?? wanted.consumption) : undefined;
@@ -374,25 +381,6 @@ function abandonedId({ wanted, isAbandoned }: Checkout): string | undefined {
 /** The limit in real time for a request's search for a leader, ms. */
 function seekMsMax({ consumption }: Wanted): number {
   return consumption === undefined ? Infinity : consumptionWaitMsMax;
-}
-
-function bodyOf(wanted: Wanted, waitMs: number): Request['body'] {
-  const { feature, version, releasedAt, display, shareKey, count, countMin, more, borrow, consumption } = wanted;
-  if (consumption !== undefined) return { t: 'consume', consumption, feature, count, countMin, version, releasedAt };
-  if (borrow !== undefined) return { t: 'borrow', ...borrow, feature, count, version, releasedAt, display };
-  return {
-    t: 'checkout',
-    feature,
-    count,
-    countMin,
-    version,
-    releasedAt,
-    display,
-    shareKey,
-    more: more?.map(({ book: _book, ...item }) => item),
-    book: wanted.book,
-    waitMs: waitMs > 0 ? waitMs : undefined,
-  };
 }
 
 function waitOver({ feature, count, waitMs }: Wanted): Failure {

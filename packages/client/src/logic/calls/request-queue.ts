@@ -11,7 +11,8 @@ export type RequestBody = WithoutEnvelope<SessionMessage>;
 
 /** A command of the session, until a quorum has answered it. */
 export interface Request {
-  readonly body: RequestBody;
+  /** It never changes once the request is numbered. */
+  body: RequestBody;
   /** The call that waits for it, if any. */
   readonly call: CallId | null;
   /**
@@ -49,6 +50,8 @@ export interface Envelope {
   readonly epoch: number;
   /** The booking key that checkouts send on this connection. */
   readonly booking?: string | undefined;
+  /** Whether the server honors `user`, `project` and `label`. */
+  readonly hasHolderFields: boolean;
   /** Returns the secret and identity that the session's first request carries. */
   opening(): NonNullable<CheckoutMessage['opening']>;
 }
@@ -177,17 +180,28 @@ export class RequestQueue {
   /**
    * Sends what may be sent now, in the order of numbers. A postponed request delays those after it, unless only its
    * answer is withheld. The session's first request delays all others, since its answer has the epoch.
+   *
+   * Returns the requests that were dropped without a number, because the server would not honor their user or project.
    */
-  flush(nowMs: number, envelope: Envelope, nextId: () => number, send: (message: SessionMessage) => void): void {
+  flush(nowMs: number, envelope: Envelope, nextId: () => number, send: (message: SessionMessage) => void): Request[] {
+    const unsupported: Request[] = [];
     if (this.#outCount < this.#unanswered.length) {
       for (const request of this.#unanswered) {
         if (request.isOut) continue;
         if (request.notBeforeMs <= nowMs) this.#send(request, nowMs, envelope, nextId(), send);
-        else if (!request.isWithheld) return;
+        else if (!request.isWithheld) return unsupported;
       }
     }
     while (this.#fresh.length > 0 && !this.isOpening && this.#unanswered.length < requestsInFlightMax) {
       const request = this.#fresh.shift() as Request;
+      const { body } = request;
+      if (!envelope.hasHolderFields && (body.t === 'checkout' || body.t === 'consume')) {
+        if (body.user !== undefined || body.project !== undefined) {
+          unsupported.push(request);
+          continue;
+        }
+        request.body = { ...body, label: undefined };
+      }
       request.seq = this.#nextSeq;
       this.#nextSeq += numbersOf(request.body);
       this.#unanswered.push(request);
@@ -196,6 +210,7 @@ export class RequestQueue {
       this.#send(request, nowMs, envelope, nextId(), send);
     }
     this.#hasBacklog = this.#fresh.length > 0 && !this.isOpening;
+    return unsupported;
   }
 
   /** When a postponed request may be repeated, monotonic ms. */
@@ -279,6 +294,9 @@ function compose({ body, seq, copies }: Request, id: number, awaited: number, en
         releasedAt,
         display,
         shareKey,
+        user: body.user,
+        project: body.project,
+        label: body.label,
         count,
         countMin,
         more,
@@ -309,10 +327,10 @@ function compose({ body, seq, copies }: Request, id: number, awaited: number, en
       };
     }
     case 'consume': {
-      const { t, consumption, feature, version, releasedAt, count, countMin } = body;
+      const { t, consumption, feature, version, releasedAt, count, countMin, user, project, label } = body;
       const opening = seq === 1 ? envelope.opening() : undefined;
       const request = { t, id, session, seq, awaited, attempt, epoch, opening };
-      return { ...request, consumption, feature, version, releasedAt, count, countMin };
+      return { ...request, consumption, feature, version, releasedAt, count, countMin, user, project, label };
     }
     case 'cancel':
       return { t: body.t, id, session, seq, awaited, attempt, epoch, checkoutSeq: body.checkoutSeq };

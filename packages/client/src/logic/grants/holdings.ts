@@ -29,6 +29,7 @@ export interface Offer {
 export class Holdings {
   readonly #seats = new SeatTally();
   #booked: SeatTally | undefined;
+  #ofUsers: SeatTally | undefined;
   readonly #active = new SmallMap<string, Holding>();
   readonly #emit: Emit;
   /** When the newest answered heartbeat or command was sent, monotonic ms. */
@@ -113,9 +114,14 @@ export class Holdings {
 
   /**
    * The seats that count against the license together with those of this request. Bookings are counted apart, because
-   * checkouts draw from them, and no product works under a booking itself.
+   * checkouts draw from them, and no product works under a booking itself. So are requests with `user`: the servers
+   * may know the session under a personal key's name, and so let any of these users share its seats.
    */
   seatsBeside(request: Holding['request']): SeatTally {
+    if (request?.user !== undefined) {
+      this.#ofUsers ??= new SeatTally();
+      return this.#ofUsers;
+    }
     if (request?.book === undefined) return this.#seats;
     this.#booked ??= new SeatTally();
     return this.#booked;

@@ -73,3 +73,10 @@ export function noServerFailure(links: ServerLinks, within = '', stalled: readon
 }
 
 const stateOf = ({ address, message }: { address: string; message: string }): string => `${address}: ${message}`;
+
+/** The failure of a request with `user` or `project` at a server without `holderFields`. */
+export const upgradeRequired: ClientFailure = {
+  code: 'UPGRADE_REQUIRED',
+  message:
+    'The license servers do not support a user or project for each request. Ask the administrator to upgrade the servers and finalize the upgrade.',
+};

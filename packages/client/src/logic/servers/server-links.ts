@@ -37,6 +37,8 @@ export interface ServerLink {
   hasBindingOut: boolean;
   /** Whether the server says that it relays requests to the leader. */
   relays: boolean;
+  /** Whether the server honors a request's `user`, `project` and `label`. */
+  hasHolderFields: boolean;
   /** Whether the server asks to be avoided. */
   isAvoided: boolean;
   /** The time from the dial to the welcome, ms. */
@@ -268,6 +270,7 @@ export class ServerLinks {
       doubtedSinceMs: null,
       hasBindingOut: false,
       relays: welcome.relays === true,
+      hasHolderFields: welcome.holderFields === true,
       isAvoided: welcome.avoid === true,
       roundTripMs: endpoint.roundTripMs,
       upMs: nowMs,
@@ -324,7 +327,7 @@ export class ServerLinks {
   /** Records a server's report of a leader change. */
   control(
     id: LinkId,
-    report: Pick<WelcomeMessage, 'state' | 'term' | 'control' | 'relays' | 'avoid'>,
+    report: Pick<WelcomeMessage, 'state' | 'term' | 'control' | 'relays' | 'avoid' | 'holderFields'>,
     nowMs: number,
   ): void {
     const link = this.#open.get(id);
@@ -334,6 +337,7 @@ export class ServerLinks {
     link.term = report.term;
     link.control = report.control;
     link.relays = report.relays === true;
+    link.hasHolderFields = report.holderFields === true;
     link.isAvoided = report.avoid === true;
     link.doubtedSinceMs = null;
     this.hint(report.control, nowMs);

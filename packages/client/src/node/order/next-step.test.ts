@@ -12,6 +12,7 @@ const foreign = new LicError('SERVER_NOT_TRUSTED', "The servers are another vend
 const unverifiable = new LicError('CRYPTO_UNSUPPORTED', "The platform can't verify signatures.", {
   details: { servers: [{ code: 'CRYPTO_UNSUPPORTED', vendor: 'acme' }] },
 });
+const tooOld = new LicError('UPGRADE_REQUIRED', 'The servers need an upgrade.');
 const refusedKey = new LicError('LICENSE_KEY_REVOKED', 'The license key was revoked.');
 
 const outageEndMs = 60_000;
@@ -79,6 +80,8 @@ test.for<[string, Entry[], Step<Source>, Partial<Progress<Source>>?]>([
   ["the vendor's own servers rule out the trial", [failed(site, lacking)], end],
   ["so do those that can't be verified", [failed(down, unverifiable)], end],
   ['hosted seats that lack the feature do not', [failed(hosted, lacking)], startTrial],
+  ['servers that need an upgrade do', [failed(site, tooOld)], end],
+  ['hosted seats that need an upgrade do', [failed(hosted, tooOld)], end],
   ['a trial that has begun goes before postponed servers', [postponed(down)], begunTrial],
   ['an unused trial does not', [postponed(down)], ask(down), unused],
   ['the trial is asked once', [postponed(down), failed(trial, full)], ask(down)],

@@ -148,7 +148,8 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   checkoutAll: ProductClient['checkoutAll'] = async (wanted, options) => {
     const features = checkedSeveral(wanted).map(({ feature }) => feature);
     const grants = await this.#logged(features.join(), options, (calls) => calls.checkoutAll(wanted, options));
-    return grants.map((grant, at) => this.#retaken?.keep(grant, wanted[at]) ?? grant);
+    const holder = { user: options?.user, project: options?.project, label: options?.label };
+    return grants.map((grant, at) => this.#retaken?.keep(grant, { ...wanted[at], ...holder }) ?? grant);
   };
 
   withLicense: ProductClient['withLicense'] = (feature, operation, options) => {

@@ -12,6 +12,9 @@ interface Seats {
   readonly version?: string;
   readonly releasedAt?: string;
   readonly waitMs?: number;
+  readonly user?: string;
+  readonly project?: string;
+  readonly label?: string;
 }
 
 export type Call =
@@ -59,8 +62,8 @@ const knownFields: Readonly<Record<Exclude<Step['do'], 'call'> | Call['call'], r
   jump: ['monotonicMs', 'wallMs'],
   holds: ['seat', 'is'],
   store: ['content'],
-  checkout: ['call', 'as', 'feature', 'count', 'version', 'releasedAt', 'waitMs'],
-  consume: ['call', 'as', 'feature', 'count'],
+  checkout: ['call', 'as', 'feature', 'count', 'version', 'releasedAt', 'waitMs', 'user', 'project', 'label'],
+  consume: ['call', 'as', 'feature', 'count', 'user', 'project', 'label'],
   checkin: ['call', 'seat'],
   features: ['call', 'as'],
   close: ['call'],

@@ -106,13 +106,19 @@ export class ScenarioRunner {
     version,
     releasedAt,
     waitMs,
+    user,
+    project,
+    label,
   }: Extract<Call, { feature: string }>): Promise<unknown> {
     const { vendorKey, host, booking } = this.#setup;
     switch (call) {
       case 'checkout':
-        return this.#watch(as, await this.#client.checkout(feature, { count, version, releasedAt, wait: waitMs }));
+        return this.#watch(
+          as,
+          await this.#client.checkout(feature, { count, version, releasedAt, wait: waitMs, user, project, label }),
+        );
       case 'consume':
-        return this.#client.consume(feature, { count });
+        return this.#client.consume(feature, { count, user, project, label });
       case 'book':
         return this.#client.book([{ feature, count }], { key: booking });
       case 'openBorrow':

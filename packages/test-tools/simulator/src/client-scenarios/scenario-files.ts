@@ -2,6 +2,7 @@ import { blockScenarios, operationScenarios } from './blocks.ts';
 import { borrowScenarios } from './borrows.ts';
 import { callScenarios } from './calls.ts';
 import { failoverScenarios } from './failover.ts';
+import { holderScenarios, retakenHolderScenario } from './holders.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { oneAddressScenarios } from './one-address.ts';
@@ -26,8 +27,9 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...slowReturnScenarios,
     ...licenseScenarios,
     ...blockScenarios,
+    ...holderScenarios,
   ].map(withLastCheck),
-  'calls.json': callScenarios.map(withLastCheck),
+  'calls.json': [...callScenarios, retakenHolderScenario].map(withLastCheck),
   'operations.json': operationScenarios.map(withLastCheck),
   'borrows.json': borrowScenarios,
   'scheduler.json': schedulerScenarios.map(withLastCheck),

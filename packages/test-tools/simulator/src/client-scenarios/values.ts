@@ -33,6 +33,11 @@ const withMerge = { id: 'license-2', features: [...features, { ...pool, name: 'm
 const compact = (text: string): string => canonicalize(JSON.parse(text));
 const license = compact(await signFor(servers, { features }));
 const larger = compact(await signFor(servers, withMerge));
+const named = compact(
+  await signFor(servers, {
+    features: [{ ...pool, name: 'plan', count: 2, named: { changesMax: 1, per: 'month' }, sharersMax: 1 }],
+  }),
+);
 const forged = compact(await signFor(servers, { ...withMerge, signedBy: await keyPair(92) }));
 
 const hints = servers.map(({ rank, name, identity, address }) => ({
@@ -85,6 +90,9 @@ export const welcomes = {
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
   busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, ...crowd } }),
   spread1: await welcome(1, 1, { settings: { ...settings, ...crowd } }),
+  service1: await welcome(1, 1, { holderFields: true }),
+  service2: await welcome(2, 2, { holderFields: true }),
+  named1: await welcome(1, 1, { holderFields: true, license: named }),
   larger1: await welcome(1, 1, { license: larger }),
   forged1: await welcome(1, 1, { license: forged }),
   intercepted1: await welcome(1, 1, { certificateSha256: sha256Hex('another certificate') }),
@@ -95,9 +103,11 @@ const { identity } = servers[0]!;
 /** What steps refer to as `$name`. */
 export const values = {
   ...welcomes,
+  server1: hints[0],
   server2: hints[1],
   licenseHash: sha256Hex(license),
   largerHash: sha256Hex(larger),
+  namedHash: sha256Hex(named),
   forgedHash: sha256Hex(forged),
   /** One seat of `compare` for five days from the start. */
   token: await signBorrowToken(
