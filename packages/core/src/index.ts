@@ -33,6 +33,7 @@ export type {
   ConsumptionView,
   GrantState,
   GrantView,
+  HolderView,
   NamedSeatView,
   OverReservedView,
   PoolOrigin,
@@ -85,7 +86,7 @@ export {
   type UsageLines,
   type UsageVerdict,
 } from './usage/check.ts';
-export type { RecordedSeats, UsageLine, UsageRecord, UsageRecordHead } from './usage/records.ts';
+export type { RecordedOrigin, RecordedSeats, UsageLine, UsageRecord, UsageRecordHead } from './usage/records.ts';
 export type { UsageMoment } from './usage/signature-check.ts';
 export type { Statement } from './usage/statement.ts';
 export type { UsageHead } from './usage/usage-chain.ts';

@@ -72,6 +72,7 @@ export {
   directoryVersion,
   foldedNamesVersion,
   frozenWaitVersion,
+  holderFieldsVersion,
   incidentsVersion,
   inheritedDrainVersion,
   lastingYieldVersion,

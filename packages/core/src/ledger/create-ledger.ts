@@ -24,6 +24,7 @@ import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { AssignableView, GrantView, NamedSeatView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger } from './ledger.ts';
+import { consumerOf } from './meters/consume-request.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { isAllClosed } from './pools/closed-pools.ts';
@@ -183,6 +184,7 @@ export function createLedger(
     surpluses: () => surpluses(state),
     surplusGrants: (feature, version) => surplusGrants(state, feature, version),
     seatsAtEnd: (ids) => seatsAtEnd(state, ids),
+    consumerOf: (consumption) => consumerOf(state, consumption),
     session(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? undefined : viewSession(session, state.leases);

@@ -87,6 +87,8 @@ export interface Asker {
   readonly product: string;
   readonly display: string;
   readonly address: string;
+  /** The account of the service that asks for `user`. Only `exclude` and `max` rules that name it apply to it. */
+  readonly via?: string | undefined;
 }
 
 /** A rule as it is shown in denials and reports. */

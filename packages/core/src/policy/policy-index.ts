@@ -3,7 +3,7 @@ import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.
 import { membershipsOf } from './name-table.ts';
 import { type CountedRule, newCounted, Reservations } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
-import type { SubjectRule } from './rule-subjects.ts';
+import { dimensionOf, type SubjectRule } from './rule-subjects.ts';
 import { UserGroups } from './user-groups.ts';
 import { foldDocument } from './user-names.ts';
 
@@ -125,7 +125,8 @@ export class PolicyIndex {
     const { names } = this.#memberships.users;
     const user = names.folded(asker.user);
     const host = names.foldedHost(asker.host);
-    return user === asker.user && host === asker.host ? asker : { ...asker, user, host };
+    const via = asker.via && names.folded(asker.via);
+    return user === asker.user && host === asker.host && via === asker.via ? asker : { ...asker, user, host, via };
   }
 
   #evaluate(policy: FeaturePolicy, asker: Asker): Verdict {
@@ -165,6 +166,8 @@ class VerdictBuilder implements Verdict {
     this.#isListed = false;
     this.#highestPriorityBy = undefined;
     set.find(this.#asker, this.#memberships, (rule) => this.#add(rule));
+    const { via } = this.#asker;
+    if (via !== undefined) set.find(accountOf(via), this.#memberships, (rule) => this.#addForService(rule));
     this.priorityBy ??= this.#highestPriorityBy;
     if (this.#hasList || set.firstInclude === undefined) return;
     this.#hasList = true;
@@ -196,6 +199,16 @@ class VerdictBuilder implements Verdict {
     }
   }
 
+  /**
+   * A rule that names a service's account bars or caps all that the service asks for. A `*` rule doesn't, or a limit
+   * for each user would be that of the whole service.
+   */
+  #addForService(rule: SubjectRule): void {
+    if (rule.name === '*' || dimensionOf[rule.by] !== 'user') return;
+    const isCounted = this.max.some(({ counted }) => counted.rule === rule);
+    if (rule.kind === 'exclude' || (rule.kind === 'max' && !isCounted)) this.#add(rule);
+  }
+
   /** Inserts the rule in the order of lines. The list is short, and most rules are found in this order. */
   #count(list: Counted[], rule: SubjectRule): void {
     let at = list.length;
@@ -209,9 +222,15 @@ class VerdictBuilder implements Verdict {
   }
 }
 
+/** An asker whom only rules on users and groups can name. */
+function accountOf(user: string): Asker {
+  return { user, host: '', project: '', product: '', display: '', address: '' };
+}
+
 function isSame(a: Asker, b: Asker): boolean {
   return (
     a.user === b.user &&
+    a.via === b.via &&
     a.host === b.host &&
     a.address === b.address &&
     a.display === b.display &&

@@ -22,12 +22,13 @@ export function parseUsageLine(text: string): UsageLine | undefined {
   // Read one by one, because a loop over a list of names would take longer than parsing the line.
   const { n, at, kind, hash, after, feature, version, user, host, grant, place, since, code, count, times, inUse } =
     record;
+  const { via, label } = record;
   const isRecord =
     n !== undefined &&
     at !== undefined &&
     kind !== undefined &&
     hash !== undefined &&
     [n, count, times, inUse].every(isNumber) &&
-    [at, kind, hash, after, feature, version, user, host, grant, place, since, code].every(isText);
+    [at, kind, hash, after, feature, version, user, host, grant, place, since, code, via, label].every(isText);
   return isRecord ? (value as UsageLine) : undefined;
 }

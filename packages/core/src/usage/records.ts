@@ -5,8 +5,16 @@ import type { EndReason } from '../ledger/contract/end-reasons.ts';
 import type { ClockStep } from '../ledger/contract/time-views.ts';
 import type { SeatsTaken } from '../ledger/contract/views.ts';
 
+/** Where a request came from, if it said whom it is for. From ledger version 16 on. */
+export interface RecordedOrigin {
+  /** The user of the client that asked for `user`, such as a service's account. */
+  readonly via?: string;
+  /** The request's free text. */
+  readonly label?: string;
+}
+
 /** The seats of a grant or borrow. The fields have the same names as in `lic status --json`. */
-export interface RecordedSeats {
+export interface RecordedSeats extends RecordedOrigin {
   /** The grant's id (`g12`), or the borrow's (`b12`): it links the records about it. */
   readonly grant: string;
   readonly feature: string;
@@ -60,7 +68,7 @@ export type UsageRecord =
   | ({ readonly kind: 'booked' } & RecordedSeats)
   /** `times`: the number of equal denials since their previous record, if more than one. */
   | ({ readonly kind: 'denied'; readonly times?: number } & DeniedRequest)
-  | {
+  | ({
       readonly kind: 'queued';
       readonly place: string;
       readonly feature: string;
@@ -70,16 +78,17 @@ export type UsageRecord =
       readonly host: string;
       /** When the checkout stops waiting. */
       readonly until: string;
-    }
+      readonly project?: string;
+    } & RecordedOrigin)
   /** A queue entry ended without a grant. `code`: the reason, if the checkout was denied. */
-  | {
+  | ({
       readonly kind: 'unqueued';
       readonly place: string;
       readonly feature: string;
       readonly count: number;
       readonly why: 'cancelled' | 'waitOver' | EndReason;
       readonly code?: DenialCode;
-    }
+    } & RecordedOrigin)
   /**
    * An administrator, the policy or the license ends a grant. Its seats stay taken until the client has stopped.
    * `note`: the administrator's message.
@@ -116,7 +125,7 @@ export type UsageRecord =
    * Units of a metered feature were used. `left`: the units left in its period, without overdraft. From ledger version
    * 16 on, `request` identifies the request, also at another instance, and `project` is as reported by the client.
    */
-  | {
+  | ({
       readonly kind: 'consumed';
       readonly feature: string;
       readonly version: string;
@@ -128,12 +137,12 @@ export type UsageRecord =
       readonly inGrace?: true;
       readonly request?: string;
       readonly project?: string;
-    }
+    } & RecordedOrigin)
   /**
    * Units were given back, because the client had given up before the answer. If they were consumed under ledger
    * version 16 or later, the optional fields are those of that record, and `since` is its time.
    */
-  | {
+  | ({
       readonly kind: 'unconsumed';
       readonly feature: string;
       readonly version: string;
@@ -143,7 +152,7 @@ export type UsageRecord =
       readonly since?: string;
       readonly request?: string;
       readonly project?: string;
-    }
+    } & RecordedOrigin)
   /** A seat with a named user was assigned to `user`. `from`: its previous owner. */
   | {
       readonly kind: 'seatNamed';

@@ -23,7 +23,10 @@ const seats: Readonly<Record<keyof RecordedSeats, 1>> = {
   host: 1,
   inUse: 1,
   seats: 1,
+  via: 1,
+  label: 1,
 };
+const holder = { project: 1, via: 1, label: 1 } as const;
 const asked = { feature: 1, version: 1, count: 1, user: 1, host: 1 } as const;
 /** The fields of each kind: to leave one out is a type error. */
 const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
@@ -36,9 +39,9 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   timeReset: { from: 1, step: 1 },
   granted: { ...seats, place: 1, share: 1, overdraft: 1, inGrace: 1, booked: 1, fromBooking: 1, project: 1 },
   booked: seats,
-  denied: { code: 1, ...asked, times: 1 },
-  queued: { place: 1, ...asked, until: 1 },
-  unqueued: { place: 1, feature: 1, count: 1, why: 1, code: 1 },
+  denied: { code: 1, ...asked, times: 1, ...holder },
+  queued: { place: 1, ...asked, until: 1, ...holder },
+  unqueued: { place: 1, feature: 1, count: 1, why: 1, code: 1, via: 1, label: 1 },
   ending: { ...seats, reason: 1, note: 1 },
   ended: { ...seats, since: 1, reason: 1, note: 1 },
   lingering: { ...seats, until: 1 },
@@ -47,8 +50,8 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   movedIn: { ...seats, share: 1 },
   borrowed: { ...seats, until: 1, share: 1, project: 1 },
   borrowEnded: { ...seats, since: 1, reason: 1 },
-  consumed: { ...asked, left: 1, overdraft: 1, inGrace: 1, request: 1, project: 1 },
-  unconsumed: { ...asked, since: 1, request: 1, project: 1 },
+  consumed: { ...asked, left: 1, overdraft: 1, inGrace: 1, request: 1, ...holder },
+  unconsumed: { ...asked, since: 1, request: 1, ...holder },
   seatNamed: { feature: 1, version: 1, user: 1, from: 1 },
   seatFreed: { feature: 1, version: 1, user: 1 },
   act: { by: 1, verb: 1, about: 1, text: 1, done: 1 },

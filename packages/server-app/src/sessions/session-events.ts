@@ -181,15 +181,14 @@ export class SessionEvents {
     holds.changed(session);
     const binding = table.bindingOf(session);
     if (denial === undefined || binding === undefined) return;
-    const claimed = ledger.session(session);
     const seesNames = binding.link.hasRole === true || options.areNamesPublic;
     const { epoch, link } = binding;
     const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }, 'stored'), {
       session,
-      asker: claimed,
+      asker: ledger.session(session),
       items: [entry],
     });
-    link.send(deniedMessage({ seq: checkoutSeq, claimed, seesNames }, { epoch, denial: shown }));
+    link.send(deniedMessage({ seq: checkoutSeq, claimed: entry, seesNames }, { epoch, denial: shown }));
     this.#parts.keys.denied(link, denial);
   }
 

@@ -11,7 +11,7 @@ import type { ReturnEstimate } from './holds/return-estimate.ts';
 import { handsOutClosedSeat, markClosedGrants } from './replies/closed-seats.ts';
 import { replyMessage } from './replies/session-replies.ts';
 import { keyReuseOf } from './requests/reused-key.ts';
-import { isSeatRequest, itemsOf } from './requests/seat-request.ts';
+import { isSeatRequest, itemsOf, namesIn } from './requests/seat-request.ts';
 import { type RequestContext, resumeCommand } from './requests/session-commands.ts';
 import { createTermComponents, type SessionServiceParts, type TermComponents } from './term-components.ts';
 
@@ -131,7 +131,8 @@ export class SessionService {
     const { ledger, options } = this.#parts;
     const { id, seq, session } = message;
     // A first request that is denied leaves no session that would say who asked.
-    const claimed = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
+    const asker = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
+    const claimed = asker && { user: namesIn(message).user ?? asker.user, host: asker.host, via: asker.user };
     const seesNames = link.hasRole === true || options.areNamesPublic;
     const denial = ledger.shownDenial(
       reply.denial,
@@ -143,7 +144,7 @@ export class SessionService {
       'stored',
     );
     this.#components.lastChance.denied(denial.code);
-    const request = { session, asker: claimed, items: isSeatRequest(message) ? itemsOf(message) : [] };
+    const request = { session, asker, items: isSeatRequest(message) ? itemsOf(message) : [] };
     return replyMessage(
       { id, seq, claimed, seesNames },
       { ...reply, denial: this.#components.withTimes(denial, request) },

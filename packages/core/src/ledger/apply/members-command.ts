@@ -7,6 +7,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { countedGrants, countGrant, countQueued, uncountGrant, uncountQueued } from '../policy/tallies.ts';
 import { countLingering } from '../pools/lingering.ts';
+import { type Identified, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { fitPools } from '../terms/fit-pools.ts';
 import { sweep } from '../terms/sweep.ts';
@@ -87,13 +88,18 @@ function eventOf(group: string, members: ReadonlyMap<string, DirectoryMember>, c
 export function recounting(state: LedgerState, isConcerned: (user: string) => boolean, change: () => void): void {
   // A user may have hundreds of grants.
   const verdicts = new Map<string, boolean>();
-  const ofUsers = ({ session: { user } }: { readonly session: { readonly user: string } }): boolean => {
+  const isUser = (user: string): boolean => {
     if (!verdicts.has(user)) verdicts.set(user, isConcerned(user));
     return verdicts.get(user) === true;
   };
+  // A `max` rule on a group also counts what a service in that group holds for others.
+  const ofUsers = (held: Identified): boolean => {
+    const { user, via } = identityOf(held);
+    return isUser(user) || (via !== undefined && isUser(via));
+  };
   const taken = [...countedGrants(state), ...[...state.borrows.walk()].map(seatsOf)].filter(ofUsers);
   const queued = [...state.queued].flatMap(({ checkouts }) => checkouts.filter(ofUsers));
-  const lingering = [...state.lingers.walk()].filter((linger) => ofUsers({ session: linger }));
+  const lingering = [...state.lingers.walk()].filter((linger) => isUser(linger.user));
   for (const one of lingering) countLingering(state, one, -one.count);
   for (const one of taken) uncountGrant(state, one);
   for (const entry of queued) uncountQueued(state, entry);

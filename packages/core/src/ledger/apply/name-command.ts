@@ -8,6 +8,7 @@ import { nameOf, noSeatText } from '../denials/named-user-denials.ts';
 import { isSameUser, noteOffer } from '../pools/holders.ts';
 import { chooseSeat, type NoSeat, nameSeat } from '../pools/named-seat-assignment.ts';
 import { holderOfUser, isNamed, type NamedPool, seatOf } from '../pools/named-users.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewNamedSeat } from '../state/record-views.ts';
 import type { Borrow, NamedSeat } from '../state/records.ts';
@@ -85,6 +86,6 @@ function freeSeat(state: LedgerState, pool: NamedPool, seat: NamedSeat): void {
   pool.names.freed.add(seat);
   state.events.push({ kind: 'seatFreed', seat: viewNamedSeat(seat) });
   for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next)
-    if (isSameUser(pool, grant.session.user, seat.user))
+    if (isSameUser(pool, identityOf(grant).user, seat.user))
       makeEnding(state, grant, 'revoked', 'the seat is for another user');
 }

@@ -1,7 +1,7 @@
 import { makeEnding } from '../checkout/grants.ts';
 import { denyEndedKeys } from '../checkout/queued-keys.ts';
 import type { UserAddCommand, UserRemoveCommand, UserRequireCommand } from '../commands/commands.ts';
-import { timeStepsVersion } from '../contract/ledger-versions.ts';
+import { holderFieldsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { grantsOf } from '../sessions/sessions.ts';
@@ -10,6 +10,8 @@ import type { PersonalKeyTable } from '../state/personal-key-table.ts';
 
 /** The note for the clients of a removed name. It is stored in their grants, so the state hash covers its wording. */
 const removalNote = 'The administrator has removed your personal key.';
+/** The same for a service that holds seats for a removed name. */
+const serviceRemovalNote = 'The administrator has removed this user.';
 
 /** Issues keys: all that are due, or none. */
 export function applyUserAdd(state: LedgerState, command: UserAddCommand): LedgerReply {
@@ -23,9 +25,10 @@ export function applyUserAdd(state: LedgerState, command: UserAddCommand): Ledge
     // A name keeps its spelling, which its sessions and named seats have.
     const name = before?.name ?? given;
     const isJob = command.isJob ?? before?.isJob ?? false;
+    const isService = state.version >= holderFieldsVersion && (command.isService ?? before?.isService ?? false);
     const { untilMs } = command;
     const sinceMs = untilMs === undefined || state.version < timeStepsVersion ? undefined : state.timeMs;
-    table.set({ name, key, isJob, untilMs, sinceMs, status: 'current' });
+    table.set({ name, key, isJob, isService, untilMs, sinceMs, status: 'current' });
     state.events.push({ kind: 'personalKey', change: before === undefined ? 'added' : 'replaced', name, key });
   }
   denyEndedKeys(state);
@@ -57,7 +60,10 @@ function rejectKeys(table: PersonalKeyTable, due: UserAddCommand['users']): Ledg
   );
 }
 
-/** Removes all keys that the names have had, and ends what they hold in sessions. O(former keys + sessions + queues). */
+/**
+ * Removes all keys that the names have had. Ends the grants of their sessions, and those that services hold for them.
+ * O(keys + sessions + grants + queues).
+ */
 export function applyUserRemove(state: LedgerState, { names }: UserRemoveCommand): LedgerReply {
   const table = state.personalKeys;
   const removed = new Set<string>();
@@ -70,8 +76,13 @@ export function applyUserRemove(state: LedgerState, { names }: UserRemoveCommand
     if (stored.status === 'replaced' && removed.has(stored.name)) table.set({ ...stored, status: 'removed' });
   denyEndedKeys(state);
   for (const session of state.sessions.walk()) {
-    if (session.hasPersonalKey !== true || !removed.has(session.user)) continue;
-    for (const grant of grantsOf(session)) makeEnding(state, grant, 'removed', removalNote);
+    if (session.hasPersonalKey !== true) continue;
+    for (const grant of grantsOf(session)) {
+      const { holder } = grant;
+      if (removed.has(session.user)) makeEnding(state, grant, 'removed', removalNote);
+      else if (holder?.via !== undefined && table.isRemoved(holder.user, state.seatNames))
+        makeEnding(state, grant, 'removed', serviceRemovalNote);
+    }
   }
   return ok;
 }

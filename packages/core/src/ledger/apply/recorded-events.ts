@@ -1,10 +1,15 @@
 import { instant } from '../../usage/instant.ts';
 import { formatMemberChanges } from '../../usage/member-changes.ts';
-import type { RecordedSeats, UsageRecord } from '../../usage/records.ts';
+import type { RecordedOrigin, RecordedSeats, UsageRecord } from '../../usage/records.ts';
 import { borrowBy } from '../borrows/borrow-records.ts';
 import type { LedgerEvent } from '../contract/events.ts';
-import { foldedNamesVersion, ownSeatBorrowsVersion, recordedProjectsVersion } from '../contract/ledger-versions.ts';
-import type { GrantView, SeatsTaken } from '../contract/views.ts';
+import {
+  foldedNamesVersion,
+  holderFieldsVersion,
+  ownSeatBorrowsVersion,
+  recordedProjectsVersion,
+} from '../contract/ledger-versions.ts';
+import type { GrantView, HolderView, SeatsTaken } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
 
@@ -20,7 +25,7 @@ const recordOf: Recording = {
   granted: ({ grant, place }, state) => {
     const seats = seatsOf('granted', grant, state);
     const { share, overdraft, inGrace, booked, fromBooking } = grant;
-    const project = projectOf(state.sessionsById.get(grant.session), state);
+    const project = projectOf(grant, state);
     if ((place ?? share ?? overdraft ?? inGrace ?? booked ?? fromBooking ?? project) === undefined) return seats;
     return {
       ...seats,
@@ -33,7 +38,7 @@ const recordOf: Recording = {
       ...project,
     };
   },
-  denied: ({ kind, code, feature, version, count, user, host, times }) => ({
+  denied: ({ kind, code, feature, version, count, user, host, times, ...holder }, state) => ({
     kind,
     code,
     feature,
@@ -42,15 +47,26 @@ const recordOf: Recording = {
     user,
     host,
     ...(times === 1 ? {} : { times }),
+    ...holderOf(holder, state),
   }),
-  queued: ({ kind, entry, user, host }) => {
+  queued: ({ kind, entry, user, host }, state) => {
     const { id: place, feature, version, count, untilMs } = entry;
     const until = instant(untilMs);
-    return { kind, place, feature, ...(version === undefined ? {} : { version }), count, user, host, until };
+    return {
+      kind,
+      place,
+      feature,
+      ...(version === undefined ? {} : { version }),
+      count,
+      user,
+      host,
+      until,
+      ...holderOf(entry, state),
+    };
   },
   unqueued: ({ kind, entry, why, denial }) => {
     const { id: place, feature, count } = entry;
-    return { kind, place, feature, count, why, ...(denial && { code: denial.code }) };
+    return { kind, place, feature, count, why, ...(denial && { code: denial.code }), ...viaAndLabel(entry) };
   },
   booked: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   ending: ({ kind, grant }, state) => {
@@ -79,7 +95,7 @@ const recordOf: Recording = {
     since: instant(grant.sinceMs),
     reason,
   }),
-  consumed: ({ kind, consumption, user, host, request, project }) => {
+  consumed: ({ kind, consumption, user, host, request, ...holder }, state) => {
     const { feature, version, count, left, overdraft, inGrace } = consumption;
     const marks = { ...(overdraft && { overdraft }), ...(inGrace && { inGrace }) };
     return {
@@ -92,13 +108,13 @@ const recordOf: Recording = {
       left,
       ...marks,
       ...(request && { request }),
-      ...(project && { project }),
+      ...holderOf(holder, state),
     };
   },
-  unconsumed: ({ kind, feature, version, count, of }) => {
+  unconsumed: ({ kind, feature, version, count, of }, state) => {
     if (of === undefined) return { kind, feature, version, count };
-    const { user, host, sinceMs, request, project } = of;
-    return { kind, feature, version, count, user, host, since: instant(sinceMs), request, ...(project && { project }) };
+    const { user, host, sinceMs, request } = of;
+    return { kind, feature, version, count, user, host, since: instant(sinceMs), request, ...holderOf(of, state) };
   },
   seatNamed: ({ kind, seat: { feature, version, user }, from }) => {
     const named = { kind, feature, version, user };
@@ -161,8 +177,20 @@ export function usageRecordOf(event: LedgerEvent, state: LedgerState): UsageReco
   return (recordOf[event.kind] as (event: LedgerEvent, state: LedgerState) => UsageRecord | undefined)(event, state);
 }
 
-function projectOf(holder: { readonly project: string } | undefined, { version }: LedgerState) {
+function projectOf(holder: { readonly project?: string } | undefined, { version }: LedgerState) {
   return holder?.project && version >= recordedProjectsVersion ? { project: holder.project } : undefined;
+}
+
+type OptionalNames = Pick<HolderView, 'project' | 'via' | 'label'>;
+
+function holderOf(holder: OptionalNames, { version }: LedgerState): OptionalNames | undefined {
+  const { project } = holder;
+  return version < holderFieldsVersion ? undefined : { ...(project && { project }), ...viaAndLabel(holder) };
+}
+
+/** No holder has these before `holderFieldsVersion`. */
+function viaAndLabel({ via, label }: OptionalNames): RecordedOrigin {
+  return { ...(via !== undefined && { via }), ...(label !== undefined && { label }) };
 }
 
 // The fields that all usage records about seats share. They are written one by one, because a spread is much slower.
@@ -175,8 +203,11 @@ function seatsOf<Kind extends string>(
   const { id: grant, feature, version, count, user, host, takes } = view;
   const { inUse } = pool;
   const seats = pool.count === Number.POSITIVE_INFINITY ? null : pool.count;
-  if (takes === undefined) return { kind, grant, feature, version, count, user, host, inUse, seats };
-  return { kind, grant, feature, version, count, takes, user, host, inUse, seats };
+  const record =
+    takes === undefined
+      ? { kind, grant, feature, version, count, user, host, inUse, seats }
+      : { kind, grant, feature, version, count, takes, user, host, inUse, seats };
+  return (view.via ?? view.label) === undefined ? record : Object.assign(record, viaAndLabel(view));
 }
 
 /** Stands for a pool that is no longer licensed, after its last grant has ended. */

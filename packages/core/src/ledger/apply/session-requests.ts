@@ -17,7 +17,7 @@ import type { Denial } from '../contract/denial.ts';
 import { boundedDenialsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, refused, refuseEnded, refuseSession, superseded } from '../contract/replies.ts';
-import { namedByKey } from '../denials/key-denials.ts';
+import { namedByKey, personalKeyIn } from '../denials/key-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
 import { answerConsumption, runConsume } from '../meters/consume-request.ts';
@@ -25,6 +25,7 @@ import { endOfUnknown, rememberEnd } from '../sessions/ended-sessions.ts';
 import { latestNumber } from '../sessions/lost-numbers.ts';
 import { markReported, noteReported, raiseAwaited, remember, resultsOf } from '../sessions/remembered-results.ts';
 import { beginSession, undoSession } from '../sessions/sessions.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewGrant, viewQueuedCheckout } from '../state/record-views.ts';
@@ -106,7 +107,11 @@ function applyUnknown(state: LedgerState, request: Request): LedgerReply {
   const leavesNothing = state.version >= boundedDenialsVersion;
   const denial = denyMoreSessions(state, request);
   if (denial !== undefined) {
-    noteDenial(state, opening, request, { code: denial.code, address: request.address });
+    const own = { project: '', product: '', ...opening };
+    // A personal key has not been checked yet, so it must not put the names of others in the usage record.
+    const mayName = request.kind !== 'borrow' && personalKeyIn(state, request) === undefined;
+    const holder = mayName ? holderFor(state, own, request) : undefined;
+    noteDenial(state, holder ?? own, request, { code: denial.code, address: request.address });
     if (leavesNothing) rememberEnd(state, request.session, 'denied', state.leases.longestHoldMs);
     return { kind: 'denied', epoch: 0, denial };
   }

@@ -6,6 +6,7 @@ import { type Claim, claimOn, type Need, type Part } from '../pools/claims.ts';
 import { isFloating } from '../pools/free-seats.ts';
 import { seatsHad, seatsNeeded } from '../pools/holders.ts';
 import { fittingSources } from '../pools/sources.ts';
+import { type HolderIdentity, holderFor, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
 import { resizeBooking } from './booked-seats.ts';
@@ -37,7 +38,8 @@ export function findDraw(
 ): Part | undefined {
   const { booking: key, count, countMin = count, display = '', shareKey = '', address = '' } = command;
   if (key === undefined || !state.bookings.has(key)) return undefined;
-  const claim = { session, display, shareKey, address, feature: feature.name, count, countMin };
+  const holder = holderFor(state, session, command);
+  const claim = { session, holder, display, shareKey, address, feature: feature.name, count, countMin };
   const verdict = evaluatePolicy(state, feature.name, claim);
   if (denyAccess(verdict, command) !== undefined) return undefined;
   return drawsFor(state, key, allowedSources(state, fittingSources(feature, need), claim), claim).find((part) => {
@@ -51,15 +53,18 @@ export function findDraw(
   });
 }
 
+const takeOverFields = ['user', 'via', 'host', 'project', 'product'] as const;
+
 /** The equal booking of another session that a booking with `takeOver` replaces. */
 export function findReplaced(state: LedgerState, session: Session, command: CheckoutCommand): Part | undefined {
   if (command.takeOver !== true || command.booking === undefined) return undefined;
+  const identity: HolderIdentity = holderFor(state, session, command) ?? session;
   const replaces = activeBookings(state, command.booking).find(
-    ({ session: holder, pool, covered, booked }) =>
-      holder !== session &&
-      (['user', 'host', 'project', 'product'] as const).every((field) => holder[field] === session[field]) &&
-      (covered?.feature ?? pool.featureName) === command.feature &&
-      booked === command.count * (covered?.price ?? 1),
+    (booking) =>
+      booking.session !== session &&
+      takeOverFields.every((field) => identityOf(booking)[field] === identity[field]) &&
+      (booking.covered?.feature ?? booking.pool.featureName) === command.feature &&
+      booking.booked === command.count * (booking.covered?.price ?? 1),
   );
   if (replaces === undefined) return undefined;
   const { pool, covered } = replaces;

@@ -6,6 +6,7 @@ import { isSameUser } from '../pools/holders.ts';
 import { isNamed } from '../pools/named-users.ts';
 import { holdersSearchedMax } from '../pools/pools.ts';
 import { grantsOf } from '../sessions/sessions.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Session, Source } from '../state/records.ts';
 import { borrowKey, type Obstacle, obstacleIn } from './own-seats.ts';
@@ -60,10 +61,10 @@ export function withOwnCheckout(
 /** A grant of the session or else of its user, preferably on the same host. O(`holdersSearchedMax`). */
 function ownGrantIn({ pool }: Source, session: Session): Grant | undefined {
   if (isNamed(pool)) return undefined;
-  const searched = grantsOf(session).filter((grant) => grant.pool === pool);
+  const searched = grantsOf(session).filter((grant) => grant.pool === pool && grant.holder?.via === undefined);
   let grant = pool.lastGrant;
   for (let seen = 0; grant !== undefined && seen < holdersSearchedMax; seen++, grant = grant.previous)
-    if (isSameUser(pool, grant.session.user, session.user) && session.user !== '') searched.push(grant);
+    if (isSameUser(pool, identityOf(grant).user, session.user) && session.user !== '') searched.push(grant);
   const checkouts = searched.filter(({ booked }) => booked === undefined);
   return checkouts.find((one) => one.session.host === session.host) ?? checkouts[0];
 }

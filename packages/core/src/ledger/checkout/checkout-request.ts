@@ -6,6 +6,7 @@ import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { assignSeatOnFirstUse } from '../pools/named-seat-assignment.ts';
 import { remember } from '../sessions/remembered-results.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewGrant, viewQueuedCheckout } from '../state/record-views.ts';
 import type { Grant, QueuedCheckout, Session } from '../state/records.ts';
@@ -22,12 +23,14 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
   switch (decision.kind) {
     case 'take': {
       const { address = '', booking, book: isBooking = false } = command;
+      const holder = holderFor(state, session, command);
       // The fields are copied one by one, because an object spread costs as much as the rest of a checkout.
       const grants = itemsOf(command).map(({ display = '', shareKey = '' }, at) => {
         const { source, count, drawsFrom, replaces } = decision.parts[at]!;
-        if (!isBooking) assignSeatOnFirstUse(state, source.pool, session.user);
+        if (!isBooking) assignSeatOnFirstUse(state, source.pool, (holder ?? session).user);
         return takeGrant(state, {
           session,
+          holder,
           source,
           count,
           drawsFrom,
@@ -48,7 +51,7 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
         command.book === true ? enqueueBooking(state, session, command) : [enqueue(state, session, command, decision)];
       if ('code' in found) return denied(state, session, command, found);
       const entries = found.map(viewQueuedCheckout);
-      for (const entry of entries) state.events.push({ kind: 'queued', entry, user: session.user, host: session.host });
+      for (const entry of entries) state.events.push({ kind: 'queued', entry, user: entry.user, host: entry.host });
       return { kind: 'queued', epoch, entry: entries[0]! };
     }
     case 'deny':
@@ -76,7 +79,8 @@ function enqueueBooking(state: LedgerState, session: Session, command: CheckoutC
 }
 
 function denied(state: LedgerState, session: Session, command: CheckoutCommand, denial: Denial): LedgerReply {
-  noteDenial(state, session, asDenied(command, denial), { code: denial.code, address: command.address });
+  const holder = holderFor(state, session, command) ?? session;
+  noteDenial(state, holder, asDenied(command, denial), { code: denial.code, address: command.address });
   remember(state, session, { seq: command.seq, type: 'denied', text: JSON.stringify(denial) });
   return { kind: 'denied', epoch: session.epoch, denial };
 }

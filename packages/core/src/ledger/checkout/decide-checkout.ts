@@ -22,6 +22,7 @@ import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
 import { isNamed } from '../pools/named-users.ts';
 import { fittingSources, sourcesInForce } from '../pools/sources.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
 import {
@@ -98,7 +99,21 @@ export function requestOf(state: LedgerState, session: Session, command: Checkou
   } = command;
   const { version, releasedAtMs } = needOf(command);
   const feature = state.features.get(command.feature)!;
-  return { session, feature, version, releasedAtMs, count, countMin, display, shareKey, address, booking, isBooking };
+  const holder = holderFor(state, session, command);
+  return {
+    session,
+    holder,
+    feature,
+    version,
+    releasedAtMs,
+    count,
+    countMin,
+    display,
+    shareKey,
+    address,
+    booking,
+    isBooking,
+  };
 }
 
 /**
@@ -168,7 +183,8 @@ export function narrowByPolicy(
   need: Need,
 ): Candidates | Denial {
   const { countMin = command.count, display = '', shareKey = '', address = '', book: isBooking = false } = command;
-  const claimant = { session, display, shareKey, address };
+  const holder = holderFor(state, session, command);
+  const claimant = { session, holder, display, shareKey, address };
   const verdict = evaluatePolicy(state, feature.name, claimant);
   const fitting = fittingSources(feature, need);
   const barred = denyAccess(verdict, command) ?? denyExcludedSources(state, command, fitting, claimant);
@@ -181,7 +197,7 @@ export function narrowByPolicy(
   // If the client accepts fewer seats, a `max` rule lowers the count.
   const countMax = Math.min(seatsAllowed(verdict), seatsAllowedInPools(state, inForce, claimant));
   const count = Math.max(countMin, Math.min(command.count, countMax));
-  const claim = { session, display, shareKey, address, feature: feature.name, count, countMin, isBooking };
+  const claim = { session, holder, display, shareKey, address, feature: feature.name, count, countMin, isBooking };
   const exceeded = inForce.map((source) => exceededAt(state, verdict, source, claim));
   const usable = inForce.filter((_, at) => exceeded[at] === undefined);
   if (!usable.some((source) => seatsAtMost(source) >= countMin)) {

@@ -18,6 +18,7 @@ import type { Grant, Session } from '../state/records.ts';
 /** The request and its holder for {@link takeGrant}. */
 export interface GrantOptions extends Part {
   readonly session: Session;
+  readonly holder: Grant['holder'];
   readonly display: string;
   readonly shareKey: string;
   readonly address: string;
@@ -45,6 +46,7 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
   const grant = newGrant({
     serial,
     session,
+    holder: taking.holder,
     pool,
     checkoutSeq: taking.checkoutSeq,
     count: replaces?.count ?? count,
@@ -71,11 +73,11 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
 
 /** Creates a grant record. Grants have only two object shapes, because more shapes would slow property access. */
 export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'previous' | 'next'>): Grant {
-  const { serial, session, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
+  const { serial, session, holder, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
   const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote, booking, booked, origin } = fields;
   const isPlain = covered === undefined && share === undefined && !endsOnDisconnect && !isOverdraft;
   // Both shapes are written as literals, since spreads are slower.
-  if (isPlain && endingReason === undefined && booking === undefined && origin === undefined)
+  if (isPlain && endingReason === undefined && booking === undefined && origin === undefined && holder === undefined)
     return {
       kind: kinds.grant,
       serial,
@@ -109,6 +111,7 @@ export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'pr
     address,
     previous: undefined,
     next: undefined,
+    holder,
     covered,
     share,
     endsOnDisconnect,

@@ -8,6 +8,7 @@ import { denyHopeless } from '../denials/hopeless-denials.ts';
 import type { Request } from '../policy/reach.ts';
 import type { Part } from '../pools/claims.ts';
 import { lingersFor, relinger } from '../pools/lingering.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Linger, Session } from '../state/records.ts';
 import { type Decision, decideCheckout, isLackOfSeats, requestOf } from './decide-checkout.ts';
@@ -104,7 +105,8 @@ class Trial {
 
   take({ source, count, drawsFrom }: Part, command: CheckoutCommand): void {
     const { seq, display = '', shareKey = '', address = '', booking, book: isBooking = false } = command;
-    const who = { session: this.#session, display, shareKey, address, booking, isBooking };
+    const holder = holderFor(this.#state, this.#session, command);
+    const who = { session: this.#session, holder, display, shareKey, address, booking, isBooking };
     const drawn = drawsFrom && ([drawsFrom, drawsFrom.count] as const);
     const lingers = lingersFor(source.pool, who).map((linger) => [linger, linger.count] as const);
     const grant = takeGrant(this.#state, { ...who, source, count, drawsFrom, checkoutSeq: seq, fromQueue: false });

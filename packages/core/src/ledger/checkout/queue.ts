@@ -14,6 +14,7 @@ import { dropUnusedFeature } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import { addLease, dropLease } from '../sessions/session-leases.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
@@ -35,6 +36,7 @@ export function enqueue(
     {
       serial: state.nextSerial(),
       session,
+      holder: holderFor(state, session, command),
       version: request.need.version,
       releasedAt: command.releasedAt ?? '',
       display: command.display ?? '',
@@ -65,6 +67,7 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
     isDirty: true,
     isLive: true,
     session: fields.session,
+    holder: fields.holder,
     feature,
     version: fields.version,
     releasedAt: fields.releasedAt,

@@ -39,7 +39,7 @@ export function forgetQueuedKeys(state: LedgerState): void {
 }
 
 function denyIfEnded(state: LedgerState, entry: QueuedCheckout): void {
-  const { session, feature, count, personalKey: credential = licenseKeyCredential } = entry;
-  const denial = denyCredential(state, session.user, { feature: feature.name, count, credential });
+  const { feature, count, personalKey: credential = licenseKeyCredential } = entry;
+  const denial = denyCredential(state, entry, { feature: feature.name, count, credential });
   if (denial !== undefined) leaveQueue(state, entry, { why: 'removed', denial });
 }

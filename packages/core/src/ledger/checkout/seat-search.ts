@@ -41,7 +41,7 @@ export function isOnlyReserved(state: LedgerState, sources: readonly Source[], c
  */
 export function unreservedFor(
   state: LedgerState,
-  claim: Pick<Claim, 'session' | 'display' | 'address'>,
+  claim: Pick<Claim, 'session' | 'holder' | 'display' | 'address'>,
 ): (pool: Pool) => number {
   return (pool) => {
     const unreserved = unreservedIn(state, pool, claim);

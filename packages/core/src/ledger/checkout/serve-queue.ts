@@ -9,6 +9,7 @@ import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { isAllClosed, isClosed } from '../pools/closed-pools.ts';
 import { hasRoom } from '../pools/free-seats.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { positionOf, viewGrant } from '../state/record-views.ts';
 import {
@@ -173,10 +174,10 @@ function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
 }
 
 function serve(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
-  const { session, display, shareKey, address, checkoutSeq, booking, isBooking } = entry;
+  const { session, holder, display, shareKey, address, checkoutSeq, booking, isBooking } = entry;
   dropQueuedCheckout(state, entry);
-  assignSeatOnFirstUse(state, part.source.pool, session.user);
-  const who = { session, display, shareKey, address, booking, isBooking };
+  assignSeatOnFirstUse(state, part.source.pool, identityOf(entry).user);
+  const who = { session, holder, display, shareKey, address, booking, isBooking };
   return takeGrant(state, { ...part, ...who, checkoutSeq, fromQueue: true, place: entryId(entry.serial) });
 }
 

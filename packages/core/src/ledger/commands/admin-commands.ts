@@ -134,6 +134,8 @@ export const adminCommandFields = {
     users: list(object({ name: user, key: personalKey }), ledgerLimits.usersPerCommandMax),
     /** If absent, a name stays what it was, and a new name is a person's. */
     isJob: optional(boolean),
+    /** Whether requests with the keys may name other users. If absent, a name stays what it was. From ledger version 16 on. */
+    isService: optional(boolean),
     /** License time at which the keys expire; absent: never. */
     untilMs: optional(countable),
     /** Names that have a key get the new one instead. Otherwise they are skipped. */

@@ -9,6 +9,7 @@ import {
   list,
   ms,
   name,
+  nonEmpty,
   number,
   object,
   optional,
@@ -73,6 +74,15 @@ const first = {
   opening: optional(object(opening)),
 };
 
+/** Whom a request is for. Before ledger version 16 these fields are ignored, so they must not be proposed. */
+const holder = {
+  /** The user and the project that hold the seats or units. Each defaults to the session's. */
+  user: optional(nonEmpty(ledgerLimits.nameCharsMax)),
+  project: optional(nonEmpty(ledgerLimits.nameCharsMax)),
+  /** Free text for finding one operation. */
+  label: optional(nonEmpty(ledgerLimits.labelCharsMax)),
+};
+
 const halted = {
   /**
    * Set by the leader if the servers' states differ and it is unknown which is right: the request is denied
@@ -107,6 +117,7 @@ export const clientCommandFields = {
     ...request,
     ...item,
     ...first,
+    ...holder,
     /**
      * Further features, granted all or nothing. Only a booking can queue them, and none may be named twice. From ledger version
      * 5 on; not to be proposed before.
@@ -195,6 +206,7 @@ export const clientCommandFields = {
     ...request,
     ...wanted,
     ...first,
+    ...holder,
     /** The client's own id, 22 characters of base64url. Remembered for `ledgerLimits.consumptionRememberedMs`. */
     consumption: id,
     /** The smallest number of units that the client accepts. Default: `count`. */

@@ -33,6 +33,12 @@ export const hash = check<string>((value) => typeof value === 'string' && /^[0-9
 /** A user, host, feature, version or the id of a record. */
 export const name = text(ledgerLimits.nameCharsMax);
 
+/** A text of at least one character. */
+export function nonEmpty(charsMax: number): Check<string> {
+  const isText = text(charsMax);
+  return check((value) => isText(value) && value !== '');
+}
+
 /** An administrator's name: no spaces, so that it can't be taken for the `admin.token` of a server. */
 export const adminName = check<string>((value) => typeof value === 'string' && adminNamePattern.test(value));
 

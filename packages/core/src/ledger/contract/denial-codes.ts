@@ -226,7 +226,8 @@ export const denialCodes = {
     source: 'server',
     field: 'personalKey',
     states: 'a key takes seats only under its own name',
-    explanation: 'The program was started under a user name that does not match its personal key. Restart the program.',
+    explanation:
+      'The program was started under a user name that does not match its personal key. Restart the program. Only the key of a service can name other users.',
   },
 } as const satisfies Record<string, DenialCodeEntry>;
 

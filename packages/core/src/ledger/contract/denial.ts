@@ -1,4 +1,5 @@
 import type { DenialCode, DenialCodeEntry } from './denial-codes.ts';
+import type { HolderView } from './views.ts';
 
 /** The cause of a denial: a field of the license, a line of the policy, or a limit or state of the servers. */
 export interface DenialRule {
@@ -48,11 +49,9 @@ export interface Denial {
 }
 
 /** A denied request. `version` is the requested one. */
-export interface DeniedRequest {
+export interface DeniedRequest extends HolderView {
   readonly code: DenialCode;
   readonly feature: string;
   readonly version?: string;
   readonly count: number;
-  readonly user: string;
-  readonly host: string;
 }

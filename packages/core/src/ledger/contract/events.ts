@@ -9,7 +9,7 @@ export type LedgerEvent =
   /** Seats were granted. If the checkout was queued, `place` is the id of its former queue entry. */
   | { readonly kind: 'granted'; readonly grant: GrantView; readonly fromQueue: boolean; readonly place?: string }
   | { readonly kind: 'queued'; readonly entry: QueueView; readonly user: string; readonly host: string }
-  /** A request was denied. `times` counts the equal denials since the last such event. From ledger version 5 on. */
+  /** A request was denied. `times` counts the equal denials since the last such event, which have no `label`. */
   | ({ readonly kind: 'denied'; readonly times: number } & DeniedRequest)
   /** The unused seats of a booking have changed to the grant's `count`. */
   | { readonly kind: 'booked'; readonly grant: GrantView }
@@ -120,4 +120,7 @@ export interface RecordedRequest {
   /** The same for each repeat of the request, also at another instance. It is no secret. */
   readonly request: string;
   readonly project?: string;
+  /** See `HolderView`. */
+  readonly via?: string;
+  readonly label?: string;
 }

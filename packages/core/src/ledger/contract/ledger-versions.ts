@@ -108,6 +108,9 @@ export const datedPricesVersion = 16;
 /** The server that replaces a drained server is drained too. */
 export const inheritedDrainVersion = 16;
 
+/** A checkout or consumption may name its `user`, `project` and `label`, and a personal key may be a service's. */
+export const holderFieldsVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

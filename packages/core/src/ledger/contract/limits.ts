@@ -19,6 +19,8 @@ export const ledgerLimits = {
   policyDenialsMax: 100,
   /** The maximum number of reservations that a pool's view lists. Its `reserved` also counts the unlisted ones. */
   reservationsListedMax: 100,
+  /** The maximum length of the label of a checkout or a consumption. */
+  labelCharsMax: 256,
   /** The maximum number of holders that a denial names. */
   denialHoldersMax: 10,
   /**

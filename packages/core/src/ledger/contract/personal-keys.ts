@@ -12,13 +12,15 @@ export interface PersonalKeyView {
   /** The public key. */
   readonly key: string;
   readonly isJob: boolean;
+  /** Set if the key was issued for a service, whose requests may name other users. */
+  readonly isService?: true;
   /** License time at which the key expires; absent: never. */
   readonly untilMs?: number;
   /** The standing as of the last command. An expiry causes no command, so a caller with a clock compares `untilMs`. */
   readonly standing: KeyStanding;
 }
 
-/** What is held under one name, with whichever key it was taken. */
+/** What is held for or via one name, with whichever key it was taken. */
 export interface UserHoldings {
   /** The seats of the name's grants and borrows. */
   readonly seats: number;

@@ -17,8 +17,21 @@ export interface SeatsTaken {
   readonly count: number;
 }
 
+/** Whom seats or units are for. */
+export interface HolderView {
+  /** The user that the request named, or else the session's. */
+  readonly user: string;
+  readonly host: string;
+  /** The project that the request named, or else the session's. Absent for lingering and borrowed seats. */
+  readonly project?: string;
+  /** The session's own user, if the request named another one. */
+  readonly via?: string;
+  /** The request's free text. It is as private as a name. */
+  readonly label?: string;
+}
+
 /** A held checkout, as the ledger shows it. */
-export interface GrantView {
+export interface GrantView extends HolderView {
   /** The id of the grant, which is unique for the lifetime of the triad. */
   readonly id: string;
   /** The id of the session that holds the grant. Empty for *lingering* and *borrowed* seats, which have no session. */
@@ -31,8 +44,6 @@ export interface GrantView {
   readonly count: number;
   /** The suite seats or tokens that the grant takes. Absent if it takes seats of the feature itself. */
   readonly takes?: SeatsTaken;
-  readonly user: string;
-  readonly host: string;
   /** License time of the grant, UTC milliseconds. */
   readonly sinceMs: number;
   readonly state: GrantState;
@@ -83,7 +94,7 @@ export interface SeatsAtEnd {
 }
 
 /** A queued checkout, as the ledger shows it. */
-export interface QueueView {
+export interface QueueView extends HolderView {
   readonly id: string;
   readonly session: string;
   readonly feature: string;

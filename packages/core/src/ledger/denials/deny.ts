@@ -3,6 +3,7 @@ import type { Denial, DenialRule } from '../contract/denial.ts';
 import type { DenialCode } from '../contract/denial-codes.ts';
 import { storedExplanation } from '../contract/denial-wording.ts';
 import { ledgerLimits } from '../contract/limits.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import { type Borrow, type Grant, type Pool, type Source, seatsAsked } from '../state/records.ts';
 
 /** The request that is denied. */
@@ -44,7 +45,7 @@ export function seatFacts(sources: readonly Source[], queued: number): Facts & {
     }),
     queued,
     holders: [
-      ...oldest(pools, ({ firstGrant }) => firstGrant).map((grant) => holder(grant.session, grant)),
+      ...oldest(pools, ({ firstGrant }) => firstGrant).map((grant) => holder(identityOf(grant), grant)),
       ...oldest(pools, ({ firstBorrow }) => firstBorrow).map((borrow) => holder(borrow, borrow)),
     ].slice(0, ledgerLimits.denialHoldersMax),
   };

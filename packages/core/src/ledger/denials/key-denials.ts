@@ -1,6 +1,7 @@
 import type { Denial } from '../contract/denial.ts';
 import { personalKeysVersion } from '../contract/ledger-versions.ts';
 import { licenseKeyCredential } from '../contract/personal-keys.ts';
+import type { Identified } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { standingOf } from '../state/personal-key-table.ts';
 import { withRule } from './deciding-rule.ts';
@@ -26,16 +27,33 @@ export function namedByKey<Who extends { readonly user: string }>(
   return stored === undefined ? claimed : { ...claimed, user: stored.name };
 }
 
-/** Denies a request whose key gets nothing new in a session of this user. The messages name nobody. */
+/** Denies a request whose key gets nothing new in this session, or not for this holder. The messages name nobody. */
 export function denyCredential(
   state: LedgerState,
-  user: string,
+  { session, holder }: Identified,
   request: SeatRequest & Credentialed,
 ): Denial | undefined {
   const { credential } = request;
   if (credential === undefined || state.version < personalKeysVersion) return undefined;
-  const denial = denyKey(state, user, request, credential);
-  return denial && withRule(state, denial);
+  const denial = denyKey(state, session.user, request, credential);
+  if (denial !== undefined) return withRule(state, denial);
+  const key = state.personalKeys.get(credential);
+  if (key === undefined || holder?.via === undefined) return undefined;
+  if (!key.isService) return denyNaming(state, request);
+  return state.personalKeys.isRemoved(holder.user, state.seatNames) ? denyRemovedUser(request) : undefined;
+}
+
+function denyNaming(state: LedgerState, request: SeatRequest): Denial {
+  const message =
+    "This personal key can't check out for other users. Leave out the user, or ask the administrator to issue a key for a service.";
+  return { ...withRule(state, deny('KEY_OTHER_USER', request, '')), message };
+}
+
+/** `KEY_REMOVED` would tell the service that its own key is invalid. */
+function denyRemovedUser(request: SeatRequest): Denial {
+  const rule = { source: 'server', where: 'personalKey', text: 'a service takes no seats for a removed user' } as const;
+  const message = 'The administrator has removed this user. A new personal key admits the user again.';
+  return { ...deny('EXCLUDED', request, '', { rule }), message };
 }
 
 function denyKey(state: LedgerState, user: string, request: SeatRequest, credential: string): Denial | undefined {

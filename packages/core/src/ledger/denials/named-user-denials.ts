@@ -1,9 +1,9 @@
 import type { Denial } from '../contract/denial.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import type { Claim } from '../pools/claims.ts';
 import { chooseSeat, type NoSeat } from '../pools/named-seat-assignment.ts';
 import { isNamed, type NamedPool, nextChangesMs, seatOf, useOf } from '../pools/named-users.ts';
 import { changesIn } from '../pools/seat-changes.ts';
+import { type Identified, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Source } from '../state/records.ts';
 import { deny, type SeatRequest, seatFacts } from './deny.ts';
@@ -16,8 +16,9 @@ export function denyUnnamed(
   state: LedgerState,
   request: SeatRequest,
   sources: readonly Source[],
-  { session: { user } }: Pick<Claim, 'session'>,
+  claim: Identified,
 ): Denial | undefined {
+  const { user } = identityOf(claim);
   const named = sources.map(({ pool }) => pool).filter(isNamed);
   if (named.length < sources.length || named.some((pool) => seatOf(pool, user) !== undefined)) return undefined;
   const found = named.map((pool) => {
@@ -42,10 +43,8 @@ export function denyUnnamed(
 }
 
 /** Why a named user's seat can't be used now. Undefined if the reason is a lack of seats. */
-export function busySeatText(
-  sources: readonly Source[],
-  { session: { user } }: Pick<Claim, 'session'>,
-): string | undefined {
+export function busySeatText(sources: readonly Source[], claim: Identified): string | undefined {
+  const { user } = identityOf(claim);
   const pool = sources.map((source) => source.pool).find((one) => isNamed(one) && seatOf(one, user) !== undefined);
   if (pool === undefined || pool.inUse >= pool.count) return undefined;
   const use = useOf(pool, user);

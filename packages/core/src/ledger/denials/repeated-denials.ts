@@ -1,7 +1,8 @@
 import type { CheckoutItem } from '../commands/commands.ts';
 import type { DenialCode } from '../contract/denial-codes.ts';
-import { boundedDenialsVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { boundedDenialsVersion, holderFieldsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
+import type { HolderIdentity } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
@@ -9,7 +10,7 @@ import type { DeniedCheckout } from '../state/standalone-records.ts';
 
 /**
  * The key under which equal denials are counted, as JSON: who was denied what and, from `boundedDenialsVersion` on,
- * from which address.
+ * from which address. From `holderFieldsVersion` on, a project and a service's account follow if there is either.
  */
 type Denied = readonly [
   user: string,
@@ -19,6 +20,8 @@ type Denied = readonly [
   count: number,
   code: DenialCode,
   address?: string,
+  project?: string,
+  via?: string,
 ];
 
 /** The placeholder for names when different denials are counted together. */
@@ -27,11 +30,12 @@ const several = '*';
 /**
  * Records a denial. Equal denials within `denialsJoinedMs` are counted and recorded together, so that a client that
  * repeats its request does not fill the usage record (docs/reference/usage-record.md, Records). Beyond
- * `denialsPerAddressMax` different denials, all further ones of an address are counted together.
+ * `denialsPerAddressMax` different denials, all further ones of an address are counted together. Labels make no
+ * difference, so only the first record has one.
  */
 export function noteDenial(
   state: LedgerState,
-  { user, host }: { readonly user: string; readonly host: string },
+  { user, host, project = '', via = '', label }: Pick<HolderIdentity, 'user' | 'host'> & Partial<HolderIdentity>,
   { feature, version = '', count }: Pick<CheckoutItem, 'feature' | 'version' | 'count'>,
   { code, address = '' }: { readonly code: DenialCode; readonly address?: string | undefined },
 ): void {
@@ -43,9 +47,12 @@ export function noteDenial(
     recordFirst(state, denied);
     return;
   }
-  const withAddress: Denied = [user, host, feature, version, count, code, address];
+  const isPlain = state.version < holderFieldsVersion || (project === '' && via === '');
+  const withAddress: Denied = isPlain
+    ? [user, host, feature, version, count, code, address]
+    : [user, host, feature, version, count, code, address, project, via];
   if (isCounted(state, withAddress)) return;
-  if (hasRoomFor(state, address)) recordFirst(state, withAddress);
+  if (hasRoomFor(state, address)) recordFirst(state, withAddress, label);
   else if (state.denied.size < ledgerLimits.denialsJoinedMax)
     countDenial(state, [several, address, several, '', 1, code, address]);
   else countDenial(state, [several, several, several, '', 1, code, '']);
@@ -95,8 +102,8 @@ function isCounted(state: LedgerState, denied: Denied): boolean {
   return true;
 }
 
-function recordFirst(state: LedgerState, denied: Denied): void {
-  emitDenied(state, denied, 1);
+function recordFirst(state: LedgerState, denied: Denied, label?: string): void {
+  emitDenied(state, denied, 1, label);
   beginCount(state, JSON.stringify(denied));
 }
 
@@ -122,7 +129,9 @@ function addToAddress({ deniedByAddress }: LedgerState, key: string, more: 1 | -
   else deniedByAddress.set(address, count);
 }
 
-function emitDenied(state: LedgerState, [user, host, feature, version, count, code]: Denied, times: number): void {
+function emitDenied(state: LedgerState, denied: Denied, times: number, label?: string): void {
+  const [user, host, feature, version, count, code, , project, via] = denied;
   const asked = version === '' ? { feature, count } : { feature, version, count };
-  state.events.push({ kind: 'denied', code, ...asked, user, host, times });
+  const names = { user, host, ...(project && { project }), ...(via && { via }), ...(label && { label }) };
+  state.events.push({ kind: 'denied', code, ...asked, ...names, times });
 }

@@ -7,7 +7,7 @@ import { recordedRequestsVersion, timeStepsVersion } from '../contract/ledger-ve
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { refused } from '../contract/replies.ts';
-import type { ConsumptionView } from '../contract/views.ts';
+import type { ConsumptionView, HolderView } from '../contract/views.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny } from '../denials/deny.ts';
 import { denyTerms, requestedFeature } from '../denials/license-denials.ts';
@@ -20,6 +20,7 @@ import { needOf } from '../pools/claims.ts';
 import { isClosed } from '../pools/closed-pools.ts';
 import { covers } from '../pools/sources.ts';
 import { remember } from '../sessions/remembered-results.ts';
+import { type HolderIdentity, holderFor, viewHolder } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Session } from '../state/records.ts';
 import {
@@ -61,13 +62,14 @@ export function runConsume(state: LedgerState, session: Session, command: Consum
     return refused('REFUSED', givenBack);
   }
   if (state.consumptionsById.get(id) === undefined) {
+    const holder = holderFor(state, session, command) ?? session;
     const decision = decideConsumption(state, session, command);
     if ('code' in decision) {
-      noteDenial(state, session, command, { code: decision.code, address: command.address });
+      noteDenial(state, holder, command, { code: decision.code, address: command.address });
       remember(state, session, { seq, type: 'denied', text: JSON.stringify(decision) });
       return { kind: 'denied', epoch, denial: decision };
     }
-    consume(state, session, command, decision);
+    consume(state, holder, command, decision);
   }
   remember(state, session, { seq, type: 'consumed', text: id });
   return answerConsumption(state, session, id);
@@ -80,6 +82,15 @@ export function answerConsumption(state: LedgerState, { epoch }: Session, id: st
     return refused('REFUSED', 'The units were returned, or their consumption is no longer remembered.');
   const { by: _, ...view } = JSON.parse(consumption.text) as StoredConsumption;
   return { kind: 'consumed', epoch, consumption: view };
+}
+
+/** See `Ledger.consumerOf`. */
+export function consumerOf(state: LedgerState, id: string): HolderView | undefined {
+  const consumption = state.consumptionsById.get(id);
+  const by = consumption && (JSON.parse(consumption.text) as StoredConsumption).by;
+  if (by === undefined) return undefined;
+  const { request: _, ...holder } = by;
+  return holder;
 }
 
 /** Refunds units whose client gave up before it received the answer. Has no effect on the counter of a past period. */
@@ -102,10 +113,10 @@ export function refundUnits(state: LedgerState, id: string): void {
   forgetConsumption(state, consumption);
 }
 
-function consume(state: LedgerState, session: Session, command: ConsumeCommand, { pool, count }: Found): void {
+function consume(state: LedgerState, holder: HolderIdentity, command: ConsumeCommand, { pool, count }: Found): void {
   const { consumption: id } = command;
-  const { user, host } = session;
-  const recorded = state.version < recordedRequestsVersion ? undefined : recordedRequest(session, command);
+  const { user, host } = holder;
+  const recorded = state.version < recordedRequestsVersion ? undefined : recordedRequest(holder, command);
   const meter = useUnits(state, pool, count);
   const resets = resetsAtMs(state, pool);
   const view: ConsumptionView = {
@@ -133,9 +144,10 @@ function consume(state: LedgerState, session: Session, command: ConsumeCommand, 
  * Whoever knows the client's id can have the units refunded, so the record has a hash. It covers what was asked for,
  * since two instances can't notice that one key was used for different requests.
  */
-function recordedRequest({ user, project }: Session, { consumption, feature, count }: ConsumeCommand): RecordedRequest {
+function recordedRequest(holder: HolderIdentity, { consumption, feature, count }: ConsumeCommand): RecordedRequest {
+  const { user, host: _, ...optional } = viewHolder(holder);
   const request = sha256Hex(JSON.stringify(['lic request', consumption, user, feature, count])).slice(0, requestChars);
-  return project === '' ? { request } : { request, project };
+  return { request, ...optional };
 }
 
 /** Chooses the pool and the number of units: all of the count or, if fewer will do, as many as are left. */
@@ -168,7 +180,8 @@ function decide(
       earliestMs: rememberedUntilMs(state.consumptions.first()!),
     });
   const { address = '' } = command;
-  const barred = denyAccess(evaluatePolicy(state, feature.name, { session, display: '', address }), command);
+  const holder = holderFor(state, session, command);
+  const barred = denyAccess(evaluatePolicy(state, feature.name, { session, holder, display: '', address }), command);
   if (barred !== undefined) return barred;
   const pools = feature.pools.filter((pool) => pool.isUsable && isFor(pool, need));
   return choose(state, pools, command) ?? denyUsedUp(state, pools, command);

@@ -3,14 +3,17 @@ import type { Verdict } from '../../policy/policy-index.ts';
 import type { Claimant } from '../pools/claims.ts';
 import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { allOrSome, fittingSources } from '../pools/sources.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
 
 /** The attributes of a client that rules match. */
-export type Requester = Pick<Claimant, 'session' | 'display' | 'address'>;
+export type Requester = Pick<Claimant, 'session' | 'holder' | 'display' | 'address'>;
 
-export function askerOf({ session: { user, host, project, product }, display, address }: Requester): Asker {
-  return { user, host, project, product, display, address };
+export function askerOf(requester: Requester): Asker {
+  const { user, host, project, product, via } = identityOf(requester);
+  const { display, address } = requester;
+  return { user, host, project, product, display, address, via };
 }
 
 /** The policy's verdict on a client; undefined without a policy. */

@@ -5,6 +5,7 @@ import { floatingSeatsAt } from '../pools/free-seats.ts';
 import { holderKey, isSharedKey } from '../pools/holders.ts';
 import { isNamed, seatOf } from '../pools/named-users.ts';
 import { fittingSources } from '../pools/sources.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Pool, Source } from '../state/records.ts';
 import { allowedSources, evaluatePolicy } from './access.ts';
@@ -129,7 +130,7 @@ function maxLimits(state: LedgerState, name: string, request: Request, price: nu
   }));
 }
 
-function namedSeatsAt(pool: Pool, { session, isBooking }: Request, timeMs: number): number {
+function namedSeatsAt(pool: Pool, request: Request, timeMs: number): number {
   const isInForce = pool.parts.some(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
-  return isInForce && isBooking !== true && seatOf(pool, session.user) !== undefined ? 1 : 0;
+  return isInForce && request.isBooking !== true && seatOf(pool, identityOf(request).user) !== undefined ? 1 : 0;
 }

@@ -1,11 +1,11 @@
 import { readVersion, type Version } from '../../license/feature-versions.ts';
 import { releaseMs } from '../../license/validity.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
-import type { Grant, Session, Source } from '../state/records.ts';
+import type { Identified } from '../state/holder-identity.ts';
+import type { Grant, Source } from '../state/records.ts';
 
 /** The attributes of a holding or waiting client that shares and rules need. */
-export interface Claimant {
-  readonly session: Pick<Session, 'user' | 'host' | 'project' | 'product'>;
+export interface Claimant extends Identified {
   /** The client's display; '' if it named none. */
   readonly display: string;
   /** The vendor-defined sharing key; '' if there is none. */

@@ -1,5 +1,6 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { SharingField } from '../../license/sharing.ts';
+import { type HolderIdentity, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';
 import { seatName } from '../state/seat-names.ts';
@@ -18,7 +19,7 @@ export function holderKey(pool: Pool, claim: Claimant): string | undefined {
     // A client that leaves out one of the fields shares with nobody.
     if (!values.includes('')) return JSON.stringify([sharedBy, pool.sharersMax, ...values]);
   }
-  return pool.lingerMs > 0 || pool.minimumMs > 0 ? ownKey(pool, claim.session) : undefined;
+  return pool.lingerMs > 0 || pool.minimumMs > 0 ? ownKey(pool, identityOf(claim)) : undefined;
 }
 
 /** The form of a name that is the same for all spellings of one user. `scope` is a pool, or the ledger. */
@@ -122,19 +123,19 @@ function newHolder(): Holder {
 }
 
 /** The key of lingering seats that are not shared. */
-export function ownKey(pool: Pool, { user, host }: Pick<Claimant['session'], 'user' | 'host'>): string {
+export function ownKey(pool: Pool, { user, host }: Pick<HolderIdentity, 'user' | 'host'>): string {
   return JSON.stringify([userKey(pool, user), host]);
 }
 
-function namedIn(pool: Pool, field: SharingField, { session, display, shareKey }: Claimant): string {
+function namedIn(pool: Pool, field: SharingField, claim: Claimant): string {
   switch (field) {
     case 'user':
-      return userKey(pool, session.user);
+      return userKey(pool, identityOf(claim).user);
     case 'host':
-      return session.host;
+      return claim.session.host;
     case 'display':
-      return display;
+      return claim.display;
     case 'key':
-      return shareKey;
+      return claim.shareKey;
   }
 }

@@ -1,5 +1,6 @@
 import type { PolicyIndex } from '../../policy/policy-index.ts';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import { type Identified, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
@@ -9,14 +10,13 @@ import type { Claimant } from './claims.ts';
 import { dropUnusedHolder, holderKey, holderOf, noteOffer, ownKey } from './holders.ts';
 
 /** The grant or borrow that had the seats. */
-type Returned = Pick<Grant, 'serial' | 'pool' | 'share' | 'sinceMs' | 'booking' | 'display' | 'address'> &
-  Pick<Claimant, 'session'>;
+type Returned = Pick<Grant, 'serial' | 'pool' | 'share' | 'sinceMs' | 'booking' | 'display' | 'address'> & Identified;
 
 /** Makes returned seats linger. */
 export function linger(state: LedgerState, grant: Returned, seats: number, untilMs: number): void {
-  const { pool, session, display, address } = grant;
-  const { user, host, project, product } = session;
-  const key = grant.share?.key ?? ownKey(pool, session);
+  const { pool, display, address } = grant;
+  const { user, host, project, product } = identityOf(grant);
+  const key = grant.share?.key ?? ownKey(pool, { user, host });
   const record = newLinger({
     serial: state.nextSerial(),
     pool,

@@ -1,4 +1,5 @@
 import { foldedNamesVersion } from '../contract/ledger-versions.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewNamedSeat } from '../state/record-views.ts';
 import type { NamedSeat, Pool, Source } from '../state/records.ts';
@@ -46,11 +47,12 @@ function canBeNamed(state: LedgerState, pool: NamedPool, user: string): boolean 
  */
 function firstNamed(
   sources: readonly Source[],
-  { countMin, session }: Claim,
+  claim: Claim,
   has: (pool: NamedPool, user: string) => boolean,
 ): Part | undefined {
-  if (countMin > 1) return undefined;
-  const source = sources.find(({ pool }) => isNamed(pool) && pool.isUsable && has(pool, session.user));
+  if (claim.countMin > 1) return undefined;
+  const { user } = identityOf(claim);
+  const source = sources.find(({ pool }) => isNamed(pool) && pool.isUsable && has(pool, user));
   return source && { source, count: 1 };
 }
 

@@ -52,10 +52,10 @@ export function* locateUser(
 function* sightings(state: LedgerState): Generator<Sighting> {
   for (const { user, host, address, pool, covered } of state.borrows.walk())
     yield { user, host, address, feature: covered?.feature ?? pool.featureName };
-  for (const { session, address, pool, covered } of state.grants.walk())
-    yield { user: session.user, host: session.host, address, feature: covered?.feature ?? pool.featureName };
-  for (const { session, address, feature } of state.queuedCheckouts.walk())
-    yield { user: session.user, host: session.host, address, feature: feature.name };
+  for (const { session, holder = session, address, pool, covered } of state.grants.walk())
+    yield { user: holder.user, host: session.host, address, feature: covered?.feature ?? pool.featureName };
+  for (const { session, holder = session, address, feature } of state.queuedCheckouts.walk())
+    yield { user: holder.user, host: session.host, address, feature: feature.name };
 }
 
 /** The denials that access to another pool, or a reservation, can turn into a grant. */

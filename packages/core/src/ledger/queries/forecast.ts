@@ -11,12 +11,15 @@ import { decideConsumption } from '../meters/consume-request.ts';
 import { needOf } from '../pools/claims.ts';
 import { versionOf } from '../pools/sources.ts';
 import { openedSession } from '../sessions/sessions.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 
 /** A hypothetical checkout, with the fields that the leader would add. */
 export type SupposedCheckout = CheckoutItem &
   Omit<SessionOpening, 'secretHash'> &
   Pick<CheckoutCommand, 'more' | 'booking' | 'pastQueue' | 'isHalted' | 'credential'> & {
+    /** Whom the request is for, if not for the client's own user and project. */
+    readonly holder?: Pick<CheckoutCommand, 'user' | 'project'>;
     /** Forecasts a consumption of metered units instead of a checkout. */
     readonly isConsumption?: boolean;
     /** Forecasts a borrow until this license time instead of a checkout. */
@@ -39,7 +42,7 @@ export type Forecast =
 
 /** Decides a checkout by a client that holds nothing yet, as of the last command, and changes nothing. */
 export function forecast(state: LedgerState, supposed: SupposedCheckout): Forecast {
-  const { user, host, project, product, isConsumption, borrowedUntilMs, ...request } = supposed;
+  const { user, host, project, product, holder, isConsumption, borrowedUntilMs, ...request } = supposed;
   const command = withFieldsInForce(state, {
     kind: 'checkout',
     at: state.timeMs,
@@ -49,6 +52,7 @@ export function forecast(state: LedgerState, supposed: SupposedCheckout): Foreca
     attempt: 1,
     epoch: 0,
     ...request,
+    ...holder,
   });
   const full = denyMoreSessions(state, command);
   if (full !== undefined) return { granted: false, denial: full };
@@ -60,7 +64,7 @@ export function forecast(state: LedgerState, supposed: SupposedCheckout): Foreca
     ...(product === undefined ? {} : { product }),
   };
   const session = openedSession(state, namedByKey(state, opening, command), { serial: 0, id: '', attempt: 1 });
-  const barred = denyCredential(state, session.user, command);
+  const barred = denyCredential(state, { session, holder: holderFor(state, session, command) }, command);
   if (barred !== undefined) return { granted: false, denial: barred };
   if (isConsumption === true) {
     const found = decideConsumption(state, session, command);

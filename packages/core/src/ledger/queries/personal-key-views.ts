@@ -1,5 +1,6 @@
 import type { PersonalKeyView, PersonalKeyViews, UserHoldings } from '../contract/personal-keys.ts';
 import type { GrantView, NamedSeatView } from '../contract/views.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type StoredKey, standingOf } from '../state/personal-key-table.ts';
 import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
@@ -10,7 +11,13 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
   const table = () => state().personalKeys;
   const view = (stored: StoredKey): PersonalKeyView => {
     const { name, key, isJob, untilMs } = stored;
-    const lasting = { name, key, isJob, standing: standingOf(stored, state().timeMs) };
+    const lasting = {
+      name,
+      key,
+      isJob,
+      ...(stored.isService && { isService: true as const }),
+      standing: standingOf(stored, state().timeMs),
+    };
     return untilMs === undefined ? lasting : { ...lasting, untilMs };
   };
   return {
@@ -40,10 +47,11 @@ function holdingsOfUsers(state: LedgerState, names: readonly string[]): Readonly
     found.set(state.personalKeys.canonical(name), { seats: 0, activeGrants: [], borrows: [], namedSeats: [] });
   const heldBy = (user: string) => found.get(state.personalKeys.canonical(user));
   for (const grant of state.grants.walk()) {
-    const held = heldBy(grant.session.user);
-    if (held === undefined) continue;
-    held.seats += seatsAsked(grant);
-    if (grant.endingReason === undefined) held.activeGrants.push(viewGrant(grant));
+    for (const held of new Set([heldBy(identityOf(grant).user), heldBy(grant.session.user)])) {
+      if (held === undefined) continue;
+      held.seats += seatsAsked(grant);
+      if (grant.endingReason === undefined) held.activeGrants.push(viewGrant(grant));
+    }
   }
   for (const borrow of state.borrows.walk()) {
     const held = heldBy(borrow.user);

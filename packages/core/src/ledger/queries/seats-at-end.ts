@@ -2,6 +2,7 @@ import { borrowBy } from '../borrows/borrow-records.ts';
 import { serialOf } from '../contract/public-ids.ts';
 import type { SeatsAtEnd } from '../contract/views.ts';
 import { isNamed, seatOf } from '../pools/named-users.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { Borrow, Grant, Share } from '../state/records.ts';
@@ -41,7 +42,7 @@ function byShare(state: LedgerState, ids: readonly string[]): Iterable<readonly 
 }
 
 function isOnNamedSeat(held: Held): boolean {
-  const { user } = held.kind === kinds.borrow ? held : held.session;
+  const { user } = held.kind === kinds.borrow ? held : identityOf(held);
   return isNamed(held.pool) && seatOf(held.pool, user) !== undefined;
 }
 

@@ -11,6 +11,7 @@ import { needOf } from '../pools/claims.ts';
 import { isSameUser } from '../pools/holders.ts';
 import { isNamed, namedCount, useOf } from '../pools/named-users.ts';
 import { fittingSources, sufficientSources } from '../pools/sources.ts';
+import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { PoolPart } from '../state/pool-terms.ts';
 import type { Borrow, Pool, Source } from '../state/records.ts';
@@ -22,6 +23,9 @@ export interface DeniedAttempt extends Partial<Pick<CheckoutItem, 'version' | 'r
   /** The client's session, or its opening if it has none yet. */
   readonly session?: string;
   readonly opening?: Omit<SessionOpening, 'secretHash'> | undefined;
+  /** The user and the project that the request named. */
+  readonly user?: string | undefined;
+  readonly project?: string | undefined;
   readonly address?: string | undefined;
   readonly isBorrow?: boolean;
 }
@@ -61,13 +65,15 @@ function earliestOf(state: LedgerState, { code, feature }: Denial, storedMs: num
     product: who?.product ?? '',
   };
   const { display = '', address = '', isBorrow = false } = attempt;
+  const holder = holderFor(state, session, attempt);
+  const { user } = holder ?? session;
   const fitting = sourcesOf(state, feature, attempt.more?.find((item) => item.feature === feature) ?? attempt);
-  const sources = allowedSources(state, fitting, { session, display, address, shareKey: '' }).filter(
+  const sources = allowedSources(state, fitting, { session, holder, display, address, shareKey: '' }).filter(
     ({ pool }) => !isBorrow || pool.borrow !== undefined,
   );
   const { needsSeats }: DenialCodeEntry = denialCodes[code];
   if (needsSeats === true || code === 'USED_UP')
-    return sources.reduce((first, one) => Math.min(first, moreSeatsMs(state, one, session.user, isBorrow)), Infinity);
+    return sources.reduce((first, one) => Math.min(first, moreSeatsMs(state, one, user, isBorrow)), Infinity);
   const helps = ({ pool }: Source): boolean => {
     const count = sumAt(pool, storedMs, (part) => part.count);
     if (code !== 'CHANGES_USED') return count > 0;

@@ -3,6 +3,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import type { KeyStanding } from '../contract/personal-keys.ts';
 import type { FieldStream } from './field-stream.ts';
 import { flag } from './record-fields.ts';
+import { type SeatNames, seatName } from './seat-names.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
 
 /** Stored as the index in this list: only ever append. */
@@ -10,12 +11,16 @@ const statuses = ['current', 'replaced', 'removed'] as const;
 
 /** Added to the status of a key: the time at which its expiry was set follows. */
 const sinceFollows = 16;
+/** Added to the status of a key that was issued for a service. */
+const serviceMark = 32;
 
 /** A stored personal key. It is never changed in place, so a list of keys stays valid. */
 export interface StoredKey {
   readonly name: string;
   readonly key: string;
   readonly isJob: boolean;
+  /** Whether requests with the key may name other users. From ledger version 16 on. */
+  readonly isService: boolean;
   /** License time at which the key expires; undefined: never. */
   readonly untilMs: number | undefined;
   /** License time at which `untilMs` was set. From ledger version 16 on. */
@@ -24,7 +29,7 @@ export interface StoredKey {
 }
 
 /** A placeholder for the key while reading. Its values are ignored. */
-const unread: StoredKey = { name: '', key: '', isJob: false, untilMs: undefined, status: 'current' };
+const unread: StoredKey = { name: '', key: '', isJob: false, isService: false, untilMs: undefined, status: 'current' };
 
 /** The personal keys of a customer with hosted seats. From ledger version 13 on. */
 export class PersonalKeyTable {
@@ -40,6 +45,8 @@ export class PersonalKeyTable {
   readonly #formerBySpelling = new Map<string, number>();
   readonly #keepsSpellingsApart: () => boolean;
   #names: UserNames | undefined;
+  /** The result of `#removedUsers`, until the keys or the spellings change. Derived. */
+  #removed: { readonly names: SeatNames; readonly users: ReadonlySet<string> } | undefined;
   readonly #sum = new MultisetHash();
   readonly #hash = new RecordHash();
 
@@ -64,6 +71,12 @@ export class PersonalKeyTable {
     return spellings.size > 1 && this.#keepsSpellingsApart() ? [] : keys;
   }
 
+  /** Whether the user has had a key, and has none now. All spellings that are one user of seats count. */
+  isRemoved(user: string, names: SeatNames): boolean {
+    if (this.#removed?.names !== names) this.#removed = { names, users: this.#removedUsers(names) };
+    return this.#removed.users.has(seatName(names, user));
+  }
+
   canonical(name: string): string {
     return this.#names?.canonical(name) ?? name;
   }
@@ -79,6 +92,7 @@ export class PersonalKeyTable {
 
   /** Adds a key, or changes its status. Beyond the limit, the oldest former key is forgotten. */
   set(stored: StoredKey): void {
+    this.#removed = undefined;
     const before = this.get(stored.key);
     if (before !== undefined) this.#sum.subtract(this.#hashOf(before));
     if (this.current.delete(stored.key)) this.#unindex(stored);
@@ -119,6 +133,12 @@ export class PersonalKeyTable {
     const spelling = this.#spellingOf(name);
     const own = equal.filter((stored) => this.#spellingOf(stored.name) === spelling);
     return own.length > 0 || this.#formerBySpelling.has(spelling) ? own : equal;
+  }
+
+  #removedUsers(names: SeatNames): ReadonlySet<string> {
+    const users = new Set([...this.former.values()].map(({ name }) => seatName(names, name)));
+    for (const { name } of this.current.values()) users.delete(seatName(names, name));
+    return users;
   }
 
   #spellingOf(name: string): string {
@@ -162,11 +182,13 @@ export function streamKey(stream: FieldStream, stored: StoredKey): StoredKey {
     isJob: flag(stream, stored.isJob),
     untilMs: stream.uint(stored.untilMs ?? 0) || undefined,
   };
-  const marked = stream.uint(statuses.indexOf(stored.status) + (stored.sinceMs === undefined ? 0 : sinceFollows));
-  const hasSince = marked >= sinceFollows;
-  const status = statuses[hasSince ? marked - sinceFollows : marked];
+  const marks = (stored.sinceMs === undefined ? 0 : sinceFollows) + (stored.isService ? serviceMark : 0);
+  const marked = stream.uint(statuses.indexOf(stored.status) + marks);
+  const hasSince = (marked & sinceFollows) !== 0;
+  const isService = (marked & serviceMark) !== 0;
+  const status = marked < 2 * serviceMark ? statuses[marked % sinceFollows] : undefined;
   if (status === undefined) throw new RangeError('a status of a key that does not exist');
-  return { ...fields, status, sinceMs: hasSince ? stream.uint(stored.sinceMs ?? 0) : undefined };
+  return { ...fields, isService, status, sinceMs: hasSince ? stream.uint(stored.sinceMs ?? 0) : undefined };
 }
 
 export function standingOf({ status, untilMs }: StoredKey, timeMs: number): KeyStanding {

@@ -2,6 +2,7 @@ import { readVersion, type Version } from '../../license/feature-versions.ts';
 import { counterPeriods, periodSchema } from '../../license/period.ts';
 import { endReasons } from '../contract/end-reasons.ts';
 import type { FieldStream } from './field-stream.ts';
+import { namedHolder } from './holder-identity.ts';
 import type { CoveredFeature, Origin, ReturnLimit } from './pool-terms.ts';
 import { kinds } from './record-kinds.ts';
 import {
@@ -52,6 +53,8 @@ const lingerFollows = 2 ** 24;
 const bookingFollows = 2 ** 21;
 /** Added to the count of a queue entry: its personal key follows. */
 const keyFollows = 2 ** 22;
+/** Added to the count of a queue entry: its holder follows. */
+const holderFollows = 2 ** 23;
 /** Added to the period of a meter: the count that a reset has moved follows. */
 const movedFollows = 16;
 /** Appended to a session's secret hash: project and product follow. */
@@ -69,7 +72,8 @@ const grantFlags = {
   covered: 512,
   booking: 1024,
   moved: 2048,
-  end: 4096,
+  holder: 4096,
+  end: 8192,
 } as const;
 const namedSeatFlags = { free: 1, moved: 2, end: 4 } as const;
 
@@ -162,6 +166,7 @@ export const recordFields = {
       booking: hasBooking ? stream.text(grant.booking ?? '') : undefined,
       booked: (hasBooking && stream.uint(grant.booked ?? 0)) || undefined,
       origin: (flags & grantFlags.moved) === 0 ? undefined : originOf(stream, grant.origin),
+      holder: (flags & grantFlags.holder) === 0 ? undefined : holderIn(stream, session, grant.holder),
     };
   },
 
@@ -173,9 +178,10 @@ export const recordFields = {
     const marks =
       (hasMoreFields(entry) ? moreFollows : 0) +
       (entry.booking === undefined ? 0 : bookingFollows) +
-      (entry.personalKey === undefined ? 0 : keyFollows);
+      (entry.personalKey === undefined ? 0 : keyFollows) +
+      (entry.holder === undefined ? 0 : holderFollows);
     const marked = stream.uint(entry.count + marks);
-    if (marked >= 2 * keyFollows) throw new RangeError('marks that do not exist');
+    if (marked >= 2 * holderFollows) throw new RangeError('marks that do not exist');
     const hasMore = (marked & moreFollows) !== 0;
     const hasBooking = (marked & bookingFollows) !== 0;
     const count = marked % moreFollows;
@@ -198,6 +204,7 @@ export const recordFields = {
       featuresToBook: hasBooking ? names(stream, entry.featuresToBook) : noNames,
       keepsFromMs: hasBooking ? stream.uint(entry.keepsFromMs) : 0,
       personalKey: (marked & keyFollows) === 0 ? undefined : stream.text(entry.personalKey ?? ''),
+      holder: (marked & holderFollows) === 0 ? undefined : holderIn(stream, session, entry.holder),
     };
   },
 
@@ -360,7 +367,8 @@ function flagsOf(grant: Grant): number {
     (display === '' && address === '' ? 0 : grantFlags.where) +
     (covered === undefined ? 0 : grantFlags.covered) +
     (booking === undefined ? 0 : grantFlags.booking) +
-    (origin === undefined ? 0 : grantFlags.moved)
+    (origin === undefined ? 0 : grantFlags.moved) +
+    (grant.holder === undefined ? 0 : grantFlags.holder)
   );
 }
 
@@ -401,6 +409,15 @@ function hasMoreFields({ releasedAt, display, shareKey, address, countMin, count
 function sessionOf(stream: FieldStream, session: Session): Session {
   const serial = stream.uint(session.serial);
   return stream.known === undefined ? session : stream.known.session(serial);
+}
+
+/** Streams what a holder does not take from its session. */
+function holderIn(stream: FieldStream, session: Session, holder: Grant['holder']): Grant['holder'] {
+  return namedHolder(session, {
+    user: stream.name(holder?.user ?? ''),
+    project: stream.name(holder?.project ?? ''),
+    label: stream.text(holder?.label ?? '') || undefined,
+  });
 }
 
 function poolOf(stream: FieldStream, pool: Pool): Pool {

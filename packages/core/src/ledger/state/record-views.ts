@@ -1,5 +1,6 @@
 import { borrowId, entryId, grantId } from '../contract/public-ids.ts';
 import type { GrantView, NamedSeatView, QueueView, SessionView } from '../contract/views.ts';
+import { identityOf, viewHolder } from './holder-identity.ts';
 import type { LeaseBounds } from './ledger-state.ts';
 import {
   type Borrow,
@@ -27,14 +28,15 @@ export function positionOf(entry: QueuedCheckout): number {
 
 export function viewGrant(grant: Grant): GrantView {
   const { session, pool, covered, endingReason: reason, endingNote: note = '' } = grant;
+  const { user, host, project, via, label } = identityOf(grant);
   const view: { -readonly [Field in keyof GrantView]: GrantView[Field] } = {
     id: grantId(grant.serial),
     session: session.id,
     feature: covered?.feature ?? pool.featureName,
     version: (covered ?? pool).version.text,
     count: seatsAsked(grant),
-    user: session.user,
-    host: session.host,
+    user,
+    host,
     sinceMs: grant.sinceMs,
     state: reason === undefined ? 'active' : 'ending',
     leaseMs: grant.leaseMs,
@@ -42,6 +44,9 @@ export function viewGrant(grant: Grant): GrantView {
     reclaim: grant.endsOnDisconnect ? 'disconnect' : 'lease',
     checkoutSeq: grant.checkoutSeq,
   };
+  if (project !== '') view.project = project;
+  if (via !== undefined) view.via = via;
+  if (label !== undefined) view.label = label;
   if (pool.expiresAtMs !== Number.POSITIVE_INFINITY) view.expiresAtMs = pool.expiresAtMs;
   // These fields are rare, so the view of a common grant is a single object.
   const shown =
@@ -133,6 +138,7 @@ export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
     checkoutSeq: entry.checkoutSeq,
     position: positionOf(entry),
     untilMs: entry.untilMs,
+    ...viewHolder(identityOf(entry)),
     ...(entry.featuresToBook.length > 1 && { isJoint: true }),
   };
   return entry.version === undefined ? view : { ...view, version: entry.version.text };

@@ -4,6 +4,7 @@ import type { SharingField } from '../../license/sharing.ts';
 import type { Asker } from '../../policy/document.ts';
 import type { RecordTable } from '../collections/record-table.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
+import type { HolderIdentity } from './holder-identity.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { SeatNames } from './seat-names.ts';
@@ -356,6 +357,8 @@ export interface Grant extends RecordBase {
   // Derived: neighbours in the pool.
   previous: Grant | undefined;
   next: Grant | undefined;
+  /** Whom the seats are for, if the checkout said so. Read the names with `identityOf`. */
+  readonly holder?: HolderIdentity | undefined;
   /** The feature that the seats were checked out as. Undefined for the pool's own feature. */
   covered?: CoveredFeature | undefined;
   /** The versions at the time of the checkout. Set only while a reload has moved the seats to another version. */
@@ -379,6 +382,8 @@ export interface Grant extends RecordBase {
 export interface QueuedCheckout extends RecordBase {
   readonly kind: typeof kinds.queued;
   readonly session: Session;
+  /** See {@link Grant.holder}. */
+  readonly holder: HolderIdentity | undefined;
   readonly feature: Feature;
   /** The minimum version. Undefined if any version will do. */
   readonly version: Version | undefined;

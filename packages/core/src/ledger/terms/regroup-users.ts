@@ -6,6 +6,7 @@ import { linkLinger, unlinkLinger } from '../pools/lingering.ts';
 import { isNamed, namedKey, reindexNamedSeats } from '../pools/named-users.ts';
 import { heldIn } from '../pools/pools.ts';
 import { shareOf } from '../pools/shares.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
@@ -155,6 +156,6 @@ function grouped<One>(all: readonly One[], keyOf: (one: One) => string): Readonl
   return groups;
 }
 
-const userOf = (held: Held): string => (held.kind === kinds.grant ? held.session : held).user;
+const userOf = (held: Held): string => (held.kind === kinds.grant ? identityOf(held) : held).user;
 const takenBy = (held: Held) => (held.kind === kinds.grant ? held : seatsOf(held));
 const viewOf = (held: Held) => (held.kind === kinds.grant ? viewGrant(held) : viewBorrow(held));

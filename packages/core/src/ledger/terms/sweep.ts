@@ -10,6 +10,7 @@ import { isNamed, seatOf } from '../pools/named-users.ts';
 import { dropUnusedPool } from '../pools/pools.ts';
 import { isUnlicensed } from '../pools/source-order.ts';
 import { isSpared } from '../pools/spared-pools.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Queue, QueuedCheckout } from '../state/records.ts';
 
@@ -113,10 +114,10 @@ export function isServable(state: LedgerState, entry: QueuedCheckout): boolean {
 }
 
 /** The seats that the pool could give the queued checkout, now or in a future period. */
-function futureSeats(pool: Pool, { session }: QueuedCheckout, timeMs: number): number {
+function futureSeats(pool: Pool, entry: QueuedCheckout, timeMs: number): number {
   if (pool.units !== undefined) return 0;
   const ahead = pool.parts.filter((part) => timeMs < part.endsAtMs);
-  if (isNamed(pool)) return ahead.length > 0 && seatOf(pool, session.user) !== undefined ? 1 : 0;
+  if (isNamed(pool)) return ahead.length > 0 && seatOf(pool, identityOf(entry).user) !== undefined ? 1 : 0;
   const overdraft = ahead.reduce((sum, part) => sum + part.overdraft, 0);
   return ahead.reduce((sum, part) => sum + part.count, 0) + Math.min(overdraft, pool.overdraftMax);
 }

@@ -185,6 +185,9 @@ export type CheckoutOptions = Partial<
     | 'pastQueue'
     | 'isHalted'
     | 'credential'
+    | 'user'
+    | 'project'
+    | 'label'
     | 'awaited'
     | 'attempt'
   >

@@ -12,11 +12,11 @@ type Remembered = Omit<DeniedRequest, 'version'> &
 
 /** The latest denials that this server has applied. */
 export class RecentDenials {
-  readonly #ledger: Pick<Ledger, 'summary' | 'session' | 'groupsOf'>;
+  readonly #ledger: Pick<Ledger, 'summary' | 'groupsOf'>;
   /** Oldest first. */
   readonly #denials = new Map<string, Remembered>();
 
-  constructor(ledger: Pick<Ledger, 'summary' | 'session' | 'groupsOf'>) {
+  constructor(ledger: Pick<Ledger, 'summary' | 'groupsOf'>) {
     this.#ledger = ledger;
   }
 
@@ -30,8 +30,7 @@ export class RecentDenials {
         const isLast = event.times === 1 && event === events.findLast(({ kind }) => kind === 'denied');
         this.#add(event, event.times, isReplied && isLast ? reply.denial : undefined);
       } else if (event.kind === 'unqueued' && event.denial !== undefined) {
-        const { user = '', host = '' } = this.#ledger.session(event.entry.session) ?? {};
-        this.#add({ ...event.entry, code: event.denial.code, user, host }, 1, event.denial);
+        this.#add({ ...event.entry, code: event.denial.code }, 1, event.denial);
       }
     }
   }

@@ -121,8 +121,6 @@ export function* queuePage(ledger: Ledger, query: Query<'queue'>, reader: Reader
 /** All queued checkouts, each queue from its head. */
 export function* queueEntries(ledger: Ledger) {
   for (const head of ledger.queueHeads())
-    for (const { id, session, feature, version, count, position, untilMs } of ledger.queue(head.feature)) {
-      const { user = '', host = '' } = ledger.session(session) ?? {};
+    for (const { id, feature, version, count, user, host, position, untilMs } of ledger.queue(head.feature))
       yield { id, feature, version, count, user, host, position, untilMs };
-    }
 }

@@ -32,7 +32,7 @@ export class LeaderAnnouncer {
     // A client that came before sessions are served would be turned away.
     if (state === 'in-control' && !status.isServing) return;
     const message = this.#message();
-    const announced = `${state} ${term} ${leader} ${message.relays} ${message.avoid}`;
+    const announced = `${state} ${term} ${leader} ${message.relays} ${message.avoid} ${message.holderFields}`;
     if (announced === this.#announced) return;
     this.#announced = announced;
     broadcast(message);
@@ -44,10 +44,10 @@ export class LeaderAnnouncer {
   }
 
   /** Sends a new client what has changed while its welcome was being written and signed. */
-  announceChanges(link: ClientLink, { state, term, control, relays, avoid }: WelcomeMessage): void {
+  announceChanges(link: ClientLink, { state, term, control, relays, avoid, holderFields }: WelcomeMessage): void {
     const now = this.#message();
     const isSame = state === now.state && term === now.term && control?.key === now.control?.key;
-    if (!isSame || relays !== now.relays || avoid !== now.avoid) link.send(now);
+    if (!isSame || relays !== now.relays || avoid !== now.avoid || holderFields !== now.holderFields) link.send(now);
   }
 
   /**
@@ -70,6 +70,7 @@ export class LeaderAnnouncer {
       control: status.leaderHint(),
       ...(relays.isOpen ? { relays: true } : {}),
       ...(status.isAvoided ? { avoid: true } : {}),
+      ...(status.hasHolderFields ? { holderFields: true } : {}),
     };
   }
 }

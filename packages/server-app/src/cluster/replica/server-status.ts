@@ -1,4 +1,5 @@
 import type { Ledger } from '@lic/core';
+import { holderFieldsVersion } from '@lic/core/internal';
 import type { Cause, Consensus, ConsensusStatus, TroubleCode } from '@lic/interfaces';
 import type { ControlHint } from '@lic/protocol/internal';
 import type { TriadClock } from '../clock/triad-clock.ts';
@@ -115,6 +116,11 @@ export class ServerStatus {
     const { ledger, peers, clock } = this.#parts;
     const { drained, isYielding } = ledger.summary();
     return drained.includes(peers.self) || clock.alarm || isYielding;
+  }
+
+  /** Whether a checkout or a consumption may say whom it is for. */
+  get hasHolderFields(): boolean {
+    return this.#parts.ledger.summary().ledgerVersion >= holderFieldsVersion;
   }
 
   /** Why this server has been replaced; null if it has not. */

@@ -162,7 +162,13 @@ export class ClientDetour {
     }
     if (isOverHttp(link)) return;
     // Most clients choose their server by announcements alone, and would repeat the request here or through this relay.
-    link.send({ t: 'control', state: 'standby', term: status.view().term, control });
+    link.send({
+      t: 'control',
+      state: 'standby',
+      term: status.view().term,
+      control,
+      ...(status.hasHolderFields && { holderFields: true }),
+    });
     this.#inviteBack(link, detour);
   }
 

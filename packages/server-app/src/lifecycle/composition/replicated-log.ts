@@ -30,6 +30,12 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
     for (const hash of ledger.formerLicenseHashes?.() ?? []) license.logged(hash);
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
+  let hasHolderFields = false;
+  const followLedgerVersion = (): void => {
+    if (hasHolderFields === status.hasHolderFields) return;
+    hasHolderFields = status.hasHolderFields;
+    status.changed();
+  };
   return createLedgerStateMachine(ledger, logger, {
     onApplied: (result, index, command) => {
       const { demand, queries, endingAges, member } = server();
@@ -45,6 +51,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
         if (kind === 'incident') member?.refusedLeaps.recorded(event);
         if (kind === 'drainChanged' || kind === 'yieldChanged' || kind === 'recovered') status.changed();
       }
+      if (result.reply.kind === 'ok') followLedgerVersion();
       signerGuard.undecided.applied(result, command, signerGuard);
       member?.term.sessions?.applied(events);
       if (lines.length > 0) member?.signer.schedule();
@@ -59,6 +66,7 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
       usage?.restored();
       behaviour.counter?.restored();
       followLicense();
+      followLedgerVersion();
       void server().member?.checkForOlderCopy();
     },
     keepUsage: async () => {

@@ -79,6 +79,7 @@ export async function makeWelcome(
     control: control && forPage(control),
     ...(relays.isOpen ? { relays: true } : {}),
     ...(status.isAvoided ? { avoid: true } : {}),
+    ...(status.hasHolderFields ? { holderFields: true } : {}),
     servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
       repeatAfterMs: Math.max(

@@ -45,6 +45,22 @@ async function asked(client: TestClient, wanted?: Wanted) {
 const questionsTo = ({ link }: TestClient): number[][] => link.pushed('checkProcesses').map(({ ids }) => ids);
 
 describe('a restarted product', () => {
+  it('gets back the seats that it held as a service, whoever they were for', async () => {
+    const { processOf, crashed, grantsOf } = await start(seats(1));
+    const earlier = await crashed(1, { user: 'bob' });
+    const { answer } = await asked(await processOf(2), { user: 'cem' });
+    expect(await answer().wait()).toMatchObject(granted);
+    expect(await grantsOf(earlier)).toEqual([0]);
+  });
+
+  it("gets back a seat that counts against the limit of a service's user", async () => {
+    const policy = { features: { cad: { max: [{ user: '*', count: 1 }] } } };
+    const { processOf, crashed } = await start({ ...seats(5), policy });
+    await crashed(1, { user: 'bob' });
+    const { answer } = await asked(await processOf(2), { user: 'bob' });
+    expect(await answer().wait()).toMatchObject(granted);
+  });
+
   it('frees only the processes that have ended', async () => {
     const { processOf, crashed, grantsOf } = await start(seats(2));
     const earlier = [await crashed(1), await crashed(2)];

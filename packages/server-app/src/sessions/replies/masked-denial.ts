@@ -1,6 +1,6 @@
 // The ledger stores denials with all names, to answer repeats, and all releases store the same text. So names are
 // masked in the stored denial when it is sent.
-import type { Denial, SessionView } from '@lic/core';
+import type { Denial, HolderView } from '@lic/core';
 import {
   withMaskedHoldersAdvice,
   withMaskedLimitSubject,
@@ -9,7 +9,7 @@ import {
 import { masked } from './masked.ts';
 
 /** The names that a client has claimed. Nothing proves them, so they reveal no other name. */
-export type Claimed = Pick<SessionView, 'user' | 'host'>;
+export type Claimed = Pick<HolderView, 'user' | 'host' | 'via'>;
 
 /**
  * Masks every name in a denial that the client has not claimed itself. Counts, times, and the line and kind of a rule
@@ -22,8 +22,10 @@ export function maskedDenial(denial: Denial, claimed: Claimed | undefined): Deni
 function maskRule(denial: Denial, claimed: Claimed | undefined): Denial {
   const { rule, message } = denial;
   if (rule?.source !== 'policy') return denial;
+  const isClaimed = (name: string, by: string | undefined): boolean =>
+    ((by === 'user' || by === 'host') && name === claimed?.[by]) || (by === 'user' && name === claimed?.via);
   const shown = (name: string, by: string | undefined): string =>
-    name === '*' || ((by === 'user' || by === 'host') && name === claimed?.[by]) ? name : masked.user;
+    name === '*' || isClaimed(name, by) ? name : masked.user;
   const text = withMaskedRuleSubject(rule.text, shown);
   return {
     ...denial,

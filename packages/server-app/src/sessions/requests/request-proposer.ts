@@ -1,5 +1,5 @@
 import type { LedgerResult } from '@lic/core';
-import { bookingsVersion, termsVersion } from '@lic/core/internal';
+import { bookingsVersion, holderFieldsVersion, termsVersion } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type {
   BorrowMessage,
@@ -62,12 +62,14 @@ export class RequestProposer {
       case 'checkout':
         if (message.book && !this.isInForce(link, message.id, { what: 'To book', version: bookingsVersion }))
           return refused;
+        if (!this.#honorsHolder(link, message)) return refused;
         return this.#proposeCheckout(link, message);
       case 'borrow':
         if (!this.isInForce(link, message.id, { what: 'To borrow', version: termsVersion })) return refused;
         return this.propose(link, message.id, this.#borrowCommand(link, message));
       case 'consume':
         if (!this.isInForce(link, message.id, { what: 'To consume', version: termsVersion })) return refused;
+        if (!this.#honorsHolder(link, message)) return refused;
         return this.propose(link, message.id, this.#consumeCommand(link, message));
       default:
         return this.propose(link, message.id, sessionCommand(message));
@@ -89,10 +91,11 @@ export class RequestProposer {
 
   /** The context of a request for these features on this connection at this moment. */
   contextOf(features: readonly string[], link?: ClientLink): RequestContext {
-    const { queue, isHalted, keys } = this.#parts;
+    const { queue, isHalted, keys, status } = this.#parts;
     return {
       isPastQueue: features.every((feature) => queue.mayPass(feature)),
       isHalted: isHalted(),
+      hasHolderFields: status.hasHolderFields,
       address: link && knownHost(link),
       credential: link && keys.credentialOf(link),
     };
@@ -116,6 +119,12 @@ export class RequestProposer {
    */
   hintFrom(error: unknown): ControlHint | null {
     return this.#parts.status.leaderHint(isLicError(error) ? error.details.leader : undefined);
+  }
+
+  /** Refuses a request that the active ledger version would book under the session's own names. */
+  #honorsHolder(link: ClientLink, { id, user, project }: CheckoutMessage | ConsumeMessage): boolean {
+    if (user === undefined && project === undefined) return true;
+    return this.isInForce(link, id, { what: 'To name a user or project', version: holderFieldsVersion });
   }
 
   #borrowCommand(link: ClientLink, message: BorrowMessage): Unstamped {

@@ -13,7 +13,13 @@ it.each([
   ['2026-06-11', '2026-06-05', 'a borrow with another expiry'],
 ])('a borrow until %s answers a request until %s only if a drop in seats has cut it', (until, asked, reuse) => {
   const borrow = { ...who, sinceMs: Date.parse('2026-06-01'), untilMs: Date.parse(until) } as GrantView;
-  const ledger = { session: () => undefined, borrow: () => borrow, license: () => ({ features }) as License };
+  const ledger = {
+    grantsOf: () => [],
+    queueOf: () => [],
+    session: () => undefined,
+    borrow: () => borrow,
+    license: () => ({ features }) as License,
+  };
   const message = { t: 'borrow', opening: who, ends: { atMs: Date.parse(asked) } } as BorrowMessage;
   expect(keyReuseOf(ledger, message)).toBe(reuse);
 });

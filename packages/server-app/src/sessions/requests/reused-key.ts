@@ -1,6 +1,7 @@
-import type { GrantView, Ledger } from '@lic/core';
+import type { GrantView, HolderView, Ledger } from '@lic/core';
 import type { BorrowMessage, SessionMessage } from '@lic/protocol/internal';
 import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
+import { namesIn } from './seat-request.ts';
 
 /**
  * The largest allowed difference between the expiry that a repeated borrow asks for and the borrow's actual expiry, ms.
@@ -14,7 +15,7 @@ const borrowEndToleranceMs = 60_000;
  * versions and counts.
  */
 export function keyReuseOf(
-  ledger: Pick<Ledger, 'session' | 'borrow' | 'license'>,
+  ledger: Pick<Ledger, 'session' | 'borrow' | 'license' | 'grantsOf' | 'queueOf' | 'consumerOf'>,
   message: SessionMessage,
 ): string | undefined {
   const opening = 'opening' in message ? message.opening : undefined;
@@ -24,7 +25,21 @@ export function keyReuseOf(
   if (opening.user !== holder.user || opening.host !== holder.host) return 'another user or host';
   if (message.t === 'borrow' && borrow !== undefined && !endsAsAsked(ledger, borrow, message))
     return 'a borrow with another expiry';
+  const earlier = earlierHolderOf(ledger, message);
+  const { user = opening.user, project = opening.project } = namesIn(message);
+  if (earlier !== undefined && (earlier.user !== user || earlier.project !== project)) return 'another user or project';
   return undefined;
+}
+
+/** Whom the earlier checkout or consumption is for, as long as the ledger has it. */
+function earlierHolderOf(
+  ledger: Pick<Ledger, 'grantsOf' | 'queueOf' | 'consumerOf'>,
+  message: SessionMessage,
+): HolderView | undefined {
+  if (message.t === 'consume') return ledger.consumerOf?.(message.consumption);
+  if (message.t !== 'checkout') return undefined;
+  const { session, seq } = message;
+  return [...ledger.grantsOf(session), ...ledger.queueOf(session)].find(({ checkoutSeq }) => checkoutSeq === seq);
 }
 
 function endsAsAsked(

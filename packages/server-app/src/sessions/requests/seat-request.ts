@@ -1,4 +1,4 @@
-import { type CheckoutItem, type DenialCode, type Ledger, sha256Hex } from '@lic/core';
+import { type CheckoutCommand, type CheckoutItem, type DenialCode, type Ledger, sha256Hex } from '@lic/core';
 import type { Shortage } from '@lic/core/internal';
 import type { SessionMessage } from '@lic/protocol/internal';
 import { itemOf } from './session-commands.ts';
@@ -13,6 +13,13 @@ export function isSeatRequest(message: SessionMessage): message is SeatRequest {
 /** All features that a request names. */
 export function itemsOf(message: SeatRequest): readonly CheckoutItem[] {
   return [message, ...((message.t === 'checkout' && message.more) || [])].map(itemOf);
+}
+
+/** The user and the project that a request names in place of its session's. */
+export function namesIn(message: SessionMessage): Pick<CheckoutCommand, 'user' | 'project'> {
+  if (message.t !== 'checkout' && message.t !== 'consume') return {};
+  const { user, project } = message;
+  return { ...(user !== undefined && { user }), ...(project !== undefined && { project }) };
 }
 
 /** What a denied request lacks, if the end of another session could cure its denial. */
@@ -54,6 +61,7 @@ export function forecastDenial(
     ...(project !== undefined && { project }),
     ...(product !== undefined && { product }),
     ...(credential !== undefined && { credential }),
+    holder: namesIn(message),
     user: asker.user,
     host: asker.host,
     address,

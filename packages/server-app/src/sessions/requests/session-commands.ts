@@ -19,6 +19,8 @@ export interface RequestContext {
   readonly isPastQueue: boolean;
   /** Whether nothing may be granted now. `MemberContext.isHalted` gives the reasons. */
   readonly isHalted: boolean;
+  /** Whether the active ledger version knows `user`, `project` and `label`. */
+  readonly hasHolderFields?: boolean;
   /** The client's address. */
   readonly address?: string | undefined;
   /** The key of the client's connection. Only a hosted server has one. */
@@ -28,7 +30,7 @@ export interface RequestContext {
 /** Makes the command of a checkout. The log only gets hashes of the session's secret and of a booking's key. */
 export function checkoutCommand(
   message: CheckoutMessage,
-  { isPastQueue, isHalted, address, credential }: RequestContext,
+  { isPastQueue, isHalted, hasHolderFields, address, credential }: RequestContext,
   waitMs = message.waitMs ?? 0,
 ): Unstamped<CheckoutCommand> {
   const { session, seq, awaited, attempt, epoch, feature, count, opening, more, book, booking } = message;
@@ -43,6 +45,7 @@ export function checkoutCommand(
     count,
   };
   addOptionalFields(command, message);
+  addHolderFields(command, message, hasHolderFields);
   if (opening !== undefined) command.opening = openingOf(opening);
   if (more !== undefined) command.more = more.map(itemOf);
   if (address !== undefined) command.address = address;
@@ -94,11 +97,11 @@ export function borrowCommand(
 /** Makes the command of a consumption. */
 export function consumeCommand(
   message: ConsumeMessage,
-  { isHalted, address, credential }: Pick<RequestContext, 'isHalted' | 'address' | 'credential'>,
+  { isHalted, hasHolderFields, address, credential }: Omit<RequestContext, 'isPastQueue'>,
 ): Unstamped<ConsumeCommand> {
   const { opening, consumption } = message;
   const { display: _display, shareKey: _shareKey, ...item } = itemOf(message);
-  return {
+  const command: Writable<Unstamped<ConsumeCommand>> = {
     kind: 'consume',
     ...requestOf(message),
     ...(opening === undefined ? {} : { opening: openingOf(opening) }),
@@ -108,6 +111,25 @@ export function consumeCommand(
     ...(credential === undefined ? {} : { credential }),
     ...(isHalted ? { isHalted: true } : {}),
   };
+  addHolderFields(command, message, hasHolderFields);
+  return command;
+}
+
+/** Adds whom a request is for. Under an earlier ledger version only a label gets here, and is dropped. */
+function addHolderFields(
+  command: Writable<Pick<CheckoutCommand, 'user' | 'project' | 'label'>>,
+  { user, project, label }: CheckoutMessage | ConsumeMessage,
+  hasHolderFields = false,
+): void {
+  if (!hasHolderFields) return;
+  if (user !== undefined) command.user = wellFormed(user);
+  if (project !== undefined) command.project = wellFormed(project);
+  if (label !== undefined) command.label = wellFormed(label);
+}
+
+/** The log takes no lone surrogate, which remains if a product cuts a text in the middle of a character. */
+function wellFormed(text: string): string {
+  return text.replaceAll(/\p{Cs}/gu, '\uFFFD');
 }
 
 function openingOf({ secret, user, host, project, product }: NonNullable<CheckoutMessage['opening']>): SessionOpening {

@@ -6,7 +6,7 @@ import { policyOf, userKeyUnder } from './policy-of.ts';
 const pseudonymChars = 12;
 
 /** Fields that may contain names, and hashes, which would confirm a guessed name. */
-const revealing = ['note', 'text', 'about', 'project', 'request', 'hash', 'after'];
+const revealing = ['note', 'text', 'about', 'project', 'label', 'request', 'hash', 'after'];
 
 /** A usage record without the fields of the hash chain. */
 export type UnchainedRecord = UsageRecordHead & UsageRecord;
@@ -32,9 +32,10 @@ export function createMask(secret: string): (record: UnchainedRecord) => Unchain
     const shown = Object.fromEntries(Object.entries(record).filter(([name]) => !revealing.includes(name)));
     const user = 'user' in record ? { user: pseudonym('user', record.user ?? '') } : {};
     const from = record.kind === 'seatNamed' && 'from' in record ? { from: pseudonym('user', record.from ?? '') } : {};
+    const via = 'via' in record ? { via: pseudonym('user', record.via ?? '') } : {};
     const host = 'host' in record ? { host: pseudonym('host', record.host ?? '') } : {};
     const by = 'by' in record ? { by: pseudonym('user', record.by) } : {};
     const name = 'name' in record ? { name: pseudonym('user', record.name) } : {};
-    return { ...shown, ...user, ...from, ...host, ...by, ...name } as UnchainedRecord;
+    return { ...shown, ...user, ...from, ...via, ...host, ...by, ...name } as UnchainedRecord;
   };
 }

@@ -34,11 +34,12 @@ export class ModelBookings extends ModelNames {
 
   /** The equal booking that the same identity holds in another session. */
   protected replaced(ask: Ask) {
-    const identity = (session: string) => JSON.stringify(this.askerOf({ session }));
+    const identity = ({ session, named }: Pick<Ask, 'session' | 'named'>) =>
+      JSON.stringify(this.askerOf({ session, named }));
     const replaces = this.#under(ask.booking).find(
-      ({ session, as, pool, booked, price }) =>
+      ({ session, named, as, pool, booked, price }) =>
         session !== ask.session &&
-        identity(session) === identity(ask.session) &&
+        identity({ session, named }) === identity(ask) &&
         (as ?? pool).split(' ')[0] === ask.feature &&
         booked === ask.count * price,
     );

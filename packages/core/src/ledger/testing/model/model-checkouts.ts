@@ -33,7 +33,7 @@ export class ModelCheckouts extends ModelGrants {
       names: this.names.map((one) => ({ ...one })),
     };
     this.held = this.held.map((one) => ({ ...one }));
-    const asks = items.map((item) => ({ ...item, session: client.id, address, booking, book }));
+    const asks = items.map((item) => ({ ...item, session: client.id, named: command, address, booking, book }));
     const taken: ModelGrant[] = [];
     const replaced: Held[] = [];
     const served: Ask[] = [];

@@ -37,6 +37,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       const opening = openingOf(step);
       const wanted = {
         ...credentialOf(step, model),
+        ...step.holder,
         feature,
         count,
         waitMs,
@@ -156,6 +157,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
         ...request,
         ...credentialOf(step, model),
         ...(request.seq === 1 && step.pick !== 1 ? { opening: openingOf(step) } : {}),
+        ...step.holder,
         consumption: sessionId(`consumption-${step.pick}`),
         // Most other features have seats.
         feature: step.pick % 4 === 0 ? feature : 'm',

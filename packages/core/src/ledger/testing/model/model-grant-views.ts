@@ -1,5 +1,6 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
-import type { Borrowed, Client, Held, Lingering } from './model-records.ts';
+import type { HolderView } from '../../contract/views.ts';
+import type { Borrowed, Held, Lingering } from './model-records.ts';
 import type { ModelGrant } from './model-replies.ts';
 import { licensedEndMs, type ModelPool, versionIn } from './model-terms.ts';
 
@@ -8,13 +9,12 @@ import { licensedEndMs, type ModelPool, versionIn } from './model-terms.ts';
 const withoutSession = { session: '', leaseMs: 0, holdMs: 0, reclaim: 'lease' as const, checkoutSeq: 0 };
 
 /** `pool` is undefined if the license no longer names it. */
-export function viewHeld(grant: Held, { user, host }: Client, pool: ModelPool | undefined): ModelGrant {
+export function viewHeld(grant: Held, holder: HolderView, pool: ModelPool | undefined): ModelGrant {
   return {
     session: grant.session,
     ...seatsOf(grant),
     ...originOf(grant),
-    user,
-    host,
+    ...holder,
     sinceMs: grant.sinceMs,
     state: grant.ending === null ? 'active' : 'ending',
     leaseMs: grant.leaseMs,

@@ -45,7 +45,7 @@ export class ModelGrants extends ModelBookings {
     const { seq } = ask;
     const leaseMs = leaseOf(pool, this.settings);
     const key = keyOf(client.id, seq);
-    if (ask.book !== true) this.assignSeatOnFirstUse(pool, client.user);
+    if (ask.book !== true) this.assignSeatOnFirstUse(pool, this.userOf(ask));
     if (drawsFrom !== undefined) drawsFrom.count -= this.needed(pool, ask);
     if (replaces !== undefined) this.held = this.held.filter((one) => one !== replaces);
     const holder = this.holder(pool, ask);
@@ -55,6 +55,7 @@ export class ModelGrants extends ModelBookings {
     const grant: Held = {
       key,
       session: client.id,
+      named: ask.named,
       seq,
       pool: pool.key,
       count: replaces?.count ?? count * pool.price,
@@ -121,7 +122,7 @@ export class ModelGrants extends ModelBookings {
       borrow.owed = { count, untilMs: Math.max(untilMs, borrow.owed.untilMs) };
     }
     if (seats === 0) return false;
-    const { user, host } = this.clients.get(grant.session)!;
+    const { user, host } = this.whoIs(grant);
     const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${this.seatUser(user)} on ${host}`;
     const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.askerOf(grant);
@@ -131,7 +132,7 @@ export class ModelGrants extends ModelBookings {
   }
 
   view(grant: Held): ModelGrant {
-    return viewHeld(grant, this.clients.get(grant.session)!, this.pool(grant.pool));
+    return viewHeld(grant, this.whoIs(grant), this.pool(grant.pool));
   }
 
   protected end(grant: Held, reason: EndReason, isUnreported: boolean): void {

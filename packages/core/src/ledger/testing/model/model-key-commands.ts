@@ -20,6 +20,7 @@ export function keyCommandOf(
         users: names.map((name, offset) => ({ name, key: `personal-${first + offset}` })),
         replace: pick % 2 === 0,
         ...(pick % 3 === 0 && { untilMs: at + step.silentMs }),
+        ...(pick % 4 !== 2 && { isService: pick % 4 !== 3 }),
         ...(pick < 8 && { isJob: pick < 4 }),
       };
     }

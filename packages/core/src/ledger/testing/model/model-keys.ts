@@ -2,14 +2,16 @@ import type { UserAddCommand } from '../../commands/commands.ts';
 import type { DenialCode } from '../../contract/denial-codes.ts';
 import { type KeyStanding, licenseKeyCredential } from '../../contract/personal-keys.ts';
 import { ModelMeters } from './model-meters.ts';
+import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
-import { type ModelReply, rejected } from './model-replies.ts';
+import { type ModelDenial, type ModelReply, rejected } from './model-replies.ts';
 import { personOf } from './model-subjects.ts';
 
 interface ModelKey {
   readonly name: string;
   readonly key: string;
   readonly isJob: boolean;
+  readonly isService: boolean;
   untilMs: number | undefined;
   sinceMs: number;
   end?: 'replaced' | 'removed';
@@ -40,7 +42,21 @@ export class ModelKeys extends ModelMeters {
     return key?.name === user ? undefined : 'KEY_OTHER_USER';
   }
 
-  protected addUsers({ users, isJob, untilMs, replace }: UserAddCommand): ModelReply {
+  /** Why a valid key gets nothing for the user that a request of this client names. */
+  protected denyNaming(ask: Ask, credential: string | undefined): ModelDenial | undefined {
+    const key = this.keyBy(credential);
+    if (key === undefined || this.whoIs(ask).via === undefined) return undefined;
+    if (!key.isService) return denial('KEY_OTHER_USER', ask);
+    return this.#isForRemoved(ask) ? denial('EXCLUDED', ask, { rule: 'server personalKey' }) : undefined;
+  }
+
+  #isForRemoved(ask: Pick<Ask, 'session' | 'named'>): boolean {
+    const { user, via } = this.whoIs(ask);
+    const keys = this.issued.filter(({ name }) => this.isSameUser(name, user));
+    return via !== undefined && keys.length > 0 && keys.every(({ end }) => end !== undefined);
+  }
+
+  protected addUsers({ users, isJob, isService, untilMs, replace }: UserAddCommand): ModelReply {
     const due = users
       .filter((user) => users.find(({ name }) => this.#isSame(name, user.name)) === user)
       .filter(({ name, key }) => this.#keysOf(name).every((held) => replace === true && held.key !== key));
@@ -54,6 +70,7 @@ export class ModelKeys extends ModelMeters {
         name: before?.name ?? name,
         key,
         isJob: isJob ?? before?.isJob ?? false,
+        isService: isService ?? before?.isService ?? false,
         untilMs,
         sinceMs: this.timeMs,
       });
@@ -69,6 +86,8 @@ export class ModelKeys extends ModelMeters {
       const { user, hasPersonalKey } = this.clients.get(grant.session)!;
       if (hasPersonalKey === true && gone.includes(user))
         grant.ending ??= { reason: 'removed', note: 'The administrator has removed your personal key.' };
+      if (hasPersonalKey === true && this.#isForRemoved(grant))
+        grant.ending ??= { reason: 'removed', note: 'The administrator has removed this user.' };
     }
     this.denyWaiting(licenseKeyCredential);
     return { kind: 'ok' };
@@ -88,7 +107,9 @@ export class ModelKeys extends ModelMeters {
       const { untilMs = 0 } = this.keyBy(entry.credential) ?? {};
       // Time alone ends no wait by a provisional step.
       if (code === 'KEY_EXPIRED' && assumed === undefined && !this.calendar.isDue({ ...entry, untilMs })) continue;
-      if (code !== undefined) this.leave(entry, { type: 'denied', denial: denial(code, entry) });
+      const naming = assumed === undefined ? undefined : this.denyNaming(entry, entry.credential);
+      const why = code === undefined ? naming : denial(code, entry);
+      if (why !== undefined) this.leave(entry, { type: 'denied', denial: why });
     }
   }
 

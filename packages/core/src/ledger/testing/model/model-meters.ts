@@ -41,7 +41,7 @@ export class ModelMeters extends ModelBorrows {
       return refused('REFUSED');
     }
     if (this.remembered(id) === undefined) {
-      const ask = { ...command, feature, session: client.id };
+      const ask = { ...command, feature, session: client.id, named: command };
       const found = countMin > count ? denial('INVALID_REQUEST', ask) : this.#unitsFor(ask, countMin);
       const part = 'code' in found ? this.placed(found) : found;
       if ('code' in part) {

@@ -113,8 +113,8 @@ export class ModelNames extends ModelReasons {
     return this.names.find((name) => name.pool === key && this.isSameUser(name.user, user) && !name.isFree);
   }
 
-  protected userOf({ session }: Pick<Ask, 'session'>): string {
-    return this.clients.get(session)!.user;
+  protected userOf(ask: Pick<Ask, 'session' | 'named'>): string {
+    return this.whoIs(ask).user;
   }
 
   /** The user's share of the pool. Checkouts and borrows use the same seat. */

@@ -1,15 +1,16 @@
 import type { Asker, PolicyDocument, PolicyRule, SelectorKind } from '../../../policy/document.ts';
 import type { CheckoutItem } from '../../commands/commands.ts';
 import { nameMatchingVersion } from '../../contract/ledger-versions.ts';
-import type { GrantView } from '../../contract/views.ts';
+import type { GrantView, HolderView } from '../../contract/views.ts';
 import { ModelDirectory } from './model-directory.ts';
-import type { Borrowed, Client, Held, Joint, Lingering, Share, Waiting } from './model-records.ts';
+import type { Borrowed, Client, Held, Joint, Lingering, Named, Share, Waiting } from './model-records.ts';
 import { hasName, isPerson, loginsOf, personOf } from './model-subjects.ts';
 import { sum } from './model-terms.ts';
 
 /** The request of a checkout or a queue entry. */
 export type Ask = CheckoutItem & {
   readonly session: string;
+  readonly named?: Named;
   readonly address?: string | undefined;
   readonly booking?: string | undefined;
   readonly book?: boolean | undefined;
@@ -46,7 +47,14 @@ export class ModelPolicy {
         asker[by as keyof Asker] !== '' &&
         !named.some((other) => other.by === by && this.#isOwn(other, asker)),
     );
-    return [...named, ...each];
+    const { via } = asker;
+    const isOfService = (rule: PolicyRule) =>
+      via !== undefined &&
+      (kind === 'exclude' || kind === 'max') &&
+      (rule.by === 'user' || rule.by === 'group') &&
+      rule.name !== '*' &&
+      this.#isNamed(rule, { ...asker, user: via });
+    return [...new Set([...named, ...each, ...rules.filter(isOfService)])];
   }
 
   /** Whether a matching rule replaces the one for `*`. A pattern does not, nor an exclusion under another domain. */
@@ -84,10 +92,20 @@ export class ModelPolicy {
     }
   }
 
-  protected askerOf({ session, display = '', address = '' }: Pick<Ask, 'session' | 'display' | 'address'>): Asker {
-    const { user, host, project = '', product = '' } = this.clients.get(session)!;
+  /** Whom a request, a grant or a queue entry is for. */
+  protected whoIs({ session, named = {} }: Pick<Ask, 'session' | 'named'>): HolderView {
+    const client = this.clients.get(session)!;
+    const { user = client.user, project = client.project, label } = named;
+    const via = user === client.user ? {} : { via: client.user };
+    return { user, host: client.host, ...(project && { project }), ...via, ...(label && { label }) };
+  }
+
+  protected askerOf(ask: Pick<Ask, 'session' | 'named' | 'display' | 'address'>): Asker {
+    const { display = '', address = '' } = ask;
+    const { user, host, project = '', via } = this.whoIs(ask);
+    const { product = '' } = this.clients.get(ask.session)!;
     // Rules know only IP addresses, so a client of another transport has none.
-    return { user, host, project, product, display, address: ipAddress.test(address) ? address : '' };
+    return { user, host, project, product, display, via, address: ipAddress.test(address) ? address : '' };
   }
 
   protected setting(kind: PolicyRule['kind'], feature: string): PolicyRule | undefined {
@@ -218,7 +236,7 @@ export class ModelPolicy {
   /** The subject that a rule counts for. With `*`, each subject is counted separately. */
   #subject({ by, name }: PolicyRule, asker: Asker): string {
     if (name !== '*') return '';
-    return by === 'user' ? personOf(this.policy!, asker.user) : asker[by as keyof Asker];
+    return by === 'user' ? personOf(this.policy!, asker.user) : asker[by as Exclude<keyof Asker, 'via'>];
   }
 
   #all(): readonly (Held | Borrowed)[] {

@@ -78,7 +78,7 @@ export class ModelReasons extends ModelSeats {
         .filter((taken) => pools.some(({ key }) => key === taken.pool))
         .slice(0, 10)
         .map((taken) => {
-          const { user, host } = 'asker' in taken ? taken : this.clients.get(taken.session)!;
+          const { user, host } = 'asker' in taken ? taken : this.whoIs(taken);
           return { user, host, count: Math.floor(taken.count / taken.price), sinceMs: taken.sinceMs };
         }),
       ...this.#earliest(ask),

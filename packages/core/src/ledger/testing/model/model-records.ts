@@ -1,7 +1,11 @@
 import type { Asker } from '../../../policy/document.ts';
 import type { EndReason } from '../../contract/end-reasons.ts';
+import type { HolderFields } from '../../state/holder-identity.ts';
 import type { TestFeature } from '../ledger-fixture.ts';
 import type { Key, ModelDenial } from './model-replies.ts';
+
+/** What a request has said about its holder. */
+export type Named = HolderFields | undefined;
 
 /** Seats that several grants have. */
 export interface Share {
@@ -25,6 +29,7 @@ export interface Held {
   /** Grants and borrows are numbered in the order in which they began. */
   readonly order: number;
   readonly session: string;
+  readonly named: Named;
   readonly seq: number;
   pool: string;
   /** Seats of the pool. For a booking: those that no checkout uses. */
@@ -116,6 +121,7 @@ export interface Joint {
 export interface Waiting {
   readonly key: Key;
   readonly session: string;
+  readonly named?: Named;
   readonly seq: number;
   readonly feature: string;
   readonly version?: string | undefined;

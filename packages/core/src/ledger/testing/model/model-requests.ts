@@ -121,11 +121,12 @@ export class ModelRequests extends ModelKeys {
     if (request.kind === 'borrow' && this.borrowed.some(({ id }) => id === request.borrow)) return undefined;
     if (request.kind === 'consume' && this.remembered(request.consumption) !== undefined) return undefined;
     const code = this.keyProblem(client.user, request.credential);
-    if (code === undefined) {
+    const ask = { ...request, named: request.kind === 'borrow' ? undefined : request };
+    const why = code === undefined ? this.denyNaming(ask, request.credential) : denial(code, request);
+    if (why === undefined) {
       client.hasPersonalKey ||= this.keyBy(request.credential) !== undefined;
       return undefined;
     }
-    const why = denial(code, request);
     client.past.set(request.seq, { type: 'denied', denial: why });
     return { kind: 'denied', epoch: client.epoch, denial: why };
   }

@@ -71,7 +71,7 @@ export class ModelSeats extends ModelReach {
     if (ask.book === true) return null;
     const sharedBy = sharedByOf(pool);
     const { minimumSeconds = 0 } = pool.parts[0]!;
-    const { user: spelling, host } = this.clients.get(ask.session)!;
+    const { user: spelling, host } = this.whoIs(ask);
     const user = this.seatUser(spelling);
     const named = { user, host, display: ask.display, key: ask.shareKey };
     const values = sharedBy.map((field) => named[field]);

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import type { PolicyDocument } from '../../../policy/document.ts';
+import type { CheckoutCommand } from '../../commands/commands.ts';
 import { adminRoles } from '../../contract/admin-roles.ts';
 import { directoryPolicyArbitrary, policyArbitrary } from './model-policies.ts';
 
@@ -8,6 +9,15 @@ export const names = ['p', 'q', 'r'];
 
 /** What a checkout does with one of two keys. */
 const bookingUses = [undefined, undefined, undefined, undefined, undefined, 'draw', 'book'] as const;
+
+const holderArbitrary = fc.record(
+  {
+    user: fc.constantFrom('user-0', 'user-1', 'user-2', 'SITE\\user-1', 'guest'),
+    project: fc.constantFrom('bridge', 'tunnel'),
+    label: fc.constant('trace'),
+  },
+  { requiredKeys: [] },
+);
 
 export const administratorKinds = ['admin', 'act', 'signIn', 'signOut', 'notice'] as const;
 export const keyKinds = ['userAdd', 'userRemove', 'userRequire'] as const;
@@ -65,6 +75,11 @@ const stepLike = <Kind, Policy>(
     releasedAt: fc.constantFrom(undefined, '2025-12-31', '2026-01-01T00:00:00Z', '2026-03-31', '2026-04-01'),
     display: fc.constantFrom(undefined, ':0', ':0', ':1'),
     shareKey: fc.constantFrom(undefined, 'k'),
+    // Most requests are for the session's own user.
+    holder: fc.oneof(
+      { weight: 3, arbitrary: fc.constant<Pick<CheckoutCommand, 'user' | 'project' | 'label'>>({}) },
+      { weight: 1, arbitrary: holderArbitrary },
+    ),
     role: fc.constantFrom(...adminRoles),
     // Not every transport has IP addresses.
     address: fc.constantFrom(undefined, '10.1.2.3', '10.1.9.9', '192.168.0.1', '/run/lic.sock'),

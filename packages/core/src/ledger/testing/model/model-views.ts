@@ -25,8 +25,8 @@ export function viewsOfModel(model: ReferenceModel) {
     signIns: model.administrators.signInsAt(model.timeMs).map(({ key, role }) => `${key} ${role}`),
     acknowledged: [...model.administrators.acknowledged],
     personalKeys: model.issued.map((one) => {
-      const { name, key, isJob, untilMs } = one;
-      return { name, key, isJob, untilMs, standing: model.standingOf(one) };
+      const { name, key, isJob, isService, untilMs } = one;
+      return { name, key, isJob, ...(isService && { isService }), untilMs, standing: model.standingOf(one) };
     }),
     requiresKeys: model.requiresKeys,
   };

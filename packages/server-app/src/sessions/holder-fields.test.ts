@@ -1,0 +1,92 @@
+import { holderFieldsVersion, ledgerLimits } from '@lic/core/internal';
+import { protocolLimits } from '@lic/protocol/internal';
+import { describe, expect, it } from 'vitest';
+import { checkout, consume } from './testing/seat-requests.ts';
+import { TestTriad } from './testing/test-triad.ts';
+
+const features = [
+  { name: 'cad', count: 2 },
+  { name: 'pages', count: 10, metered: 'once' as const },
+];
+const forAnn = { user: 'ann', project: 'apollo', label: 'trace-1' };
+
+it.each([
+  ['a relay', { servers: 3 as const }, { to: 'secondary', relay: true }],
+  ['hosted seats', { host: {} }, {}],
+])('books seats and units for the named holder on %s', async (_, options, link) => {
+  const triad = await TestTriad.start({ features, ...options });
+  const service = await triad.client('web', link);
+  expect(service.link.pushed('welcome')).toMatchObject([{ holderFields: true }]);
+  const { id } = await service.hold(forAnn);
+  await service.ask({ ...consume, ...forAnn });
+  await triad.failOver();
+  expect(triad.ledger.grant(id)).toMatchObject({ ...forAnn, via: 'web' });
+  expect(triad.ledger.consumerOf?.(consume.consumption)).toMatchObject({ ...forAnn, via: 'web' });
+});
+
+it('takes the longest label, even if it was cut in the middle of a character', async () => {
+  const triad = await TestTriad.start({ features });
+  const start = 'x'.repeat(protocolLimits.labelCharsMax - 1);
+  const { id } = await (await triad.client('web')).hold({ label: `${start}\uD83D` });
+  expect(triad.ledger.grant(id)?.label).toBe(`${start}\uFFFD`);
+  expect(ledgerLimits.labelCharsMax).toBe(protocolLimits.labelCharsMax);
+});
+
+describe('under an earlier ledger version', () => {
+  const earlier = () => ({ min: 1, max: holderFieldsVersion - 1 });
+
+  it.each([
+    { ...checkout, user: 'ann' },
+    { ...consume, project: 'apollo' },
+  ])('refuses a $t that names a user or a project', async (request) => {
+    const triad = await TestTriad.start({ features, server: { ledgerVersions: earlier() } });
+    const service = await triad.client('web');
+    expect(await service.ask(request)).toMatchObject({ t: 'error', code: 'NOT_READY' });
+    expect(triad.ledger.session(service.session)).toBeUndefined();
+  });
+
+  it('drops a label, and announces the upgrade to direct and relayed clients', async () => {
+    const ledgerVersions = earlier();
+    const triad = await TestTriad.start({ features, servers: 3, server: { ledgerVersions } });
+    const clients = [await triad.client('web'), await triad.client('web', { to: 'secondary', relay: true })];
+    for (const client of clients) {
+      expect(client.link.pushed('welcome')[0]).not.toHaveProperty('holderFields');
+      expect(triad.ledger.grant((await client.hold({ label: 'trace-1' })).id)).not.toHaveProperty('label');
+      client.keepAlive();
+    }
+    ledgerVersions.max = holderFieldsVersion;
+    await triad.until(() => clients.every(({ link }) => link.pushed('control').at(-1)?.holderFields === true));
+  });
+});
+
+it("shows in a denial the seats of the request's user, and of no other user of the service", async () => {
+  const triad = await TestTriad.start({ features });
+  const service = await triad.client('web');
+  await service.hold({ user: 'ann' });
+  await service.hold({ user: 'bob' });
+  const denied = { denial: { holders: [{ user: 'ann' }, { user: expect.not.stringContaining('bob') }] } };
+  expect(await service.checkout({ user: 'ann' })).toMatchObject(denied);
+  await service.checkout({ user: 'ann', waitMs: 1_000 });
+  expect(await service.link.next('denied')).toMatchObject(denied);
+});
+
+it('removes one user of a service, which keeps its session and its other seats', async () => {
+  const triad = await TestTriad.start({ features });
+  const service = await triad.client('web');
+  const { id } = await service.hold({ user: 'ann' });
+  await service.hold({ user: 'bob' });
+  await triad.admin({ verb: 'remove', holder: { user: 'ann' }, reason: '' });
+  await service.ask({ t: 'acknowledge', grants: [id] });
+  expect(triad.ledger.grantsOf(service.session)).toMatchObject([{ user: 'bob', state: 'active' }]);
+});
+
+it.each([checkout, consume])('refuses the key of an HTTP $t for another user or project', async (request) => {
+  const triad = await TestTriad.start({ features });
+  const service = await triad.client('web', { remote: { address: 'https://192.0.2.1:5000' } });
+  const { t } = await service.ask({ ...request, ...forAnn });
+  const again = (attempt: number, fields: object) => service.ask({ ...request, ...fields, seq: 1, attempt });
+  const reused = { t: 'error', details: { reason: 'KEY_REUSED' } };
+  expect(await again(2, { ...forAnn, user: 'bob' })).toMatchObject(reused);
+  expect(await again(3, { user: 'ann' })).toMatchObject(reused);
+  expect(await again(4, { ...forAnn, label: 'trace-2' })).toMatchObject({ t });
+});
