@@ -75,7 +75,7 @@ it('removes one user of a service, which keeps its session and its other seats',
   const service = await triad.client('web');
   const { id } = await service.hold({ user: 'ann' });
   await service.hold({ user: 'bob' });
-  await triad.admin({ verb: 'remove', holder: { user: 'ann' }, reason: '' });
+  await triad.admin({ verb: 'remove', holder: { user: 'ann' }, reason: 'left the team' });
   await service.ask({ t: 'acknowledge', grants: [id] });
   expect(triad.ledger.grantsOf(service.session)).toMatchObject([{ user: 'bob', state: 'active' }]);
 });

@@ -40,3 +40,10 @@ it('leaves out the text of a policy, which names people', () => {
     kind: 'policy',
   });
 });
+
+it("masks a service's account as a user, and removes labels", () => {
+  const mask = createMask('a');
+  const shown = mask({ ...record('ana', 'ws7'), via: 'web', label: 'order of ana' } as UnchainedRecord);
+  expect(mask(record('web', 'ws7'))).toHaveProperty('user', 'via' in shown && shown.via);
+  expect(shown).not.toHaveProperty('label');
+});
