@@ -4,6 +4,7 @@ import type { BorrowStore } from './borrow/stored-borrow.ts';
 import type { Consumed } from './calls/consumed.ts';
 import type { Listenable } from './events/emitter.ts';
 import type { Grant } from './grants/grant.ts';
+import type { Health } from './health.ts';
 import type { LicensedFeature } from './licenses/licensed-features.ts';
 import type { ClientEvent } from './logic/outputs.ts';
 import type {
@@ -45,6 +46,27 @@ export interface AdminResult {
  * lose the seats.
  */
 export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
+  /**
+   * Connects to the leader and verifies it, without taking a seat. Other calls connect on their own, so use this one to
+   * find a wrong address at startup, or to speed up the first checkout. Whatever its outcome, the client then watches
+   * its servers, as after {@link Client.health}.
+   *
+   * @throws `NO_SERVER` or `NO_QUORUM` after `controlWaitMs`, `SERVER_NOT_TRUSTED`, or the reason of `options.signal`.
+   */
+  connect(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  /**
+   * Tells whether the client can ask for seats. It returns immediately, and never throws.
+   *
+   * From the first call on, the client keeps a connection to the leader even while it is idle, so its health recovers
+   * after an outage without any checkout. That does not keep the process alive.
+   *
+   * @example
+   * ```js
+   * const { ready, error } = client.health();
+   * if (!ready) console.log('Not ready:', error?.code);
+   * ```
+   */
+  health(): Health;
   /**
    * Takes seats of a feature, and holds them until the grant is checked in or ends. If too few seats are free, the call
    * is denied at once, unless `options.wait` lets it queue.

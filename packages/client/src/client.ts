@@ -17,6 +17,7 @@ import { Emitter } from './events/emitter.ts';
 import type { Grant, GrantParts } from './grants/grant.ts';
 import { RetakenGrants } from './grants/retaken-grants.ts';
 import { withLicenseOf } from './grants/with-license.ts';
+import { type Health, healthOf } from './health.ts';
 import { type LicensedFeature, listFeatures } from './licenses/licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
@@ -49,7 +50,7 @@ import {
   type FeatureRequest,
 } from './options/options.ts';
 import { checkedRevoked } from './options/revoked.ts';
-import { originOf } from './options/servers-origin.ts';
+import { originOf, withOrigin } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
 
@@ -113,6 +114,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #disposals = { isOverdue: false };
   readonly #retaken: RetakenGrants | undefined;
   readonly #route: Route;
+  readonly #origin: string | undefined;
   #closed: Promise<void> | undefined;
 
   static partsOf(client: LicenseClient): ServerClient {
@@ -129,6 +131,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
     const origin = options.serversOrigin ?? originOf(servers);
+    this.#origin = origin;
     for (const address of servers) transportFor(address, origin);
     this.#route = new Route(
       { addresses: servers, access },
@@ -205,6 +208,19 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       acceptedTimeoutMs: options.connectTimeoutMs ?? acceptedTimeoutMsDefault,
       onOutput: (output) => delivery.deliver(output),
     });
+  }
+
+  async connect(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
+    checkCall('connect', options);
+    await this.#call((call) => this.#driver.input({ kind: 'connect', call }), options);
+  }
+
+  health(): Health {
+    if (this.#closed !== undefined) return healthOf('closed');
+    if (!this.#logic.isWatching) this.#driver.input({ kind: 'watch' });
+    const health = this.#logic.health();
+    const { error } = health;
+    return error === undefined ? health : { ...health, error: { ...error, message: withOrigin(error, this.#origin) } };
   }
 
   checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {

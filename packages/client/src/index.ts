@@ -22,8 +22,10 @@ export type { AdminResult, BookingClient, Client, ClientEvents, ProductClient } 
 export { type ConnectOptions, connectTo, type ServerConnection } from './connection/direct.ts';
 export { type ClientErrorCode, clientErrorCodes } from './errors/error-codes.ts';
 export { ClientError, DenialError, isDenialError } from './errors/errors.ts';
+export { isSeatLost, SeatLostError } from './errors/seat-lost.ts';
 export type { Listenable } from './events/emitter.ts';
 export type { Grant, GrantEvents, SeatSource } from './grants/grant.ts';
+export type { Health, HealthState } from './health.ts';
 export type { LicensedFeature } from './licenses/licensed-features.ts';
 export type { GrantState } from './logic/grants/holding.ts';
 export type {

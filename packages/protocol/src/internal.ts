@@ -54,6 +54,7 @@ export {
   publicNotice,
   withServerNotices,
 } from './notices.ts';
+export { probeMessage } from './probe.ts';
 export { activityLimits, isPublicVerb, isQuery, queryLimits, summaryTables } from './query-verbs.ts';
 export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
 export type { ServerMessage } from './server-messages.ts';

@@ -69,6 +69,12 @@ export class Delivery {
         if (output.event.type === 'ended') this.#grants.delete(output.holding);
         this.#parts.onGrantEvent(output.holding, output.event);
         break;
+      case 'leaderLost':
+        grantParts.logger.info('lost the connection to the license server', { server: output.server });
+        break;
+      case 'leaderFound':
+        grantParts.logger.info('reconnected to a license server', { server: output.server });
+        break;
       case 'clientEvent':
         this.#parts.onClientEvent(output.event);
         break;

@@ -205,7 +205,8 @@ export class Driver {
       transport: this.#parts.transportFor(address),
       timeoutMs: connectTimeoutMs * timeoutFactor,
       acceptedTimeoutMs: Math.max(acceptedTimeoutMs, connectTimeoutMs * timeoutFactor),
-      keepAlive: this.#keepAlive,
+      // The dials of a watching client outlast the call that began them.
+      keepAlive: this.#keepAlive && !this.#parts.logic.isWatching,
       signal,
       receipt: this.#receipt,
     };

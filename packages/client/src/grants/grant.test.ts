@@ -40,8 +40,8 @@ test("the signal's reason is an Error with the fields of the event", async () =>
   await run(grant.checkin());
   const reason: unknown = grant.signal.reason;
   expect(reason).toBeInstanceOf(Error);
-  expect(String(reason)).toBe('Error: The checkout of "compare" ended (checkedIn).');
-  expect(JSON.stringify(reason)).toBe('{"type":"ended","code":"checkedIn"}');
+  expect(String(reason)).toBe('SeatLostError: The checkout of "compare" ended (checkedIn).');
+  expect(reason).toMatchObject({ type: 'ended', code: 'checkedIn' });
 });
 
 test('console.log and JSON show a grant', async () => {

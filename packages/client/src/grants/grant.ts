@@ -1,10 +1,10 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
+import { SeatLostError } from '../errors/seat-lost.ts';
 import { Emitter, type Listenable } from '../events/emitter.ts';
 import type { GrantState, Holding, SeatSource } from '../logic/grants/holding.ts';
 import type { GrantEvent } from '../logic/outputs.ts';
 import { namesOf } from '../options/option-names.ts';
-import { abortReason } from './abort-reason.ts';
 import { clockedAbort } from './clocked-abort.ts';
 
 export type { SeatSource };
@@ -62,6 +62,8 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly source: SeatSource;
   /** When the seats were granted. For seats from servers, this is the servers' time. */
   readonly since: Date;
+  /** How long the checkout waited in the queue, in whole milliseconds. It is 0 if the checkout was not queued. */
+  readonly waitedMs: number;
   /** The customer's name in the license, for an About box. Undefined with `insecure`, which verifies no license. */
   readonly licensee: string | undefined;
   /** The id of the license that covers the grant. Undefined with `insecure`. */
@@ -106,7 +108,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   /**
    * A signal that aborts as soon as {@link Grant.holds} is false. Reading `signal.aborted` checks the clocks, so it
    * works even in code that blocks the event loop. A resumed grant has a new signal, so read this property again for
-   * each piece of work. The signal's `reason` is an `Error` with the fields of the event `lost` or `ended`.
+   * each piece of work. The signal's `reason` is a {@link SeatLostError}.
    */
   readonly signal: AbortSignal;
   /**
@@ -221,6 +223,10 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
 
   get since(): Date {
     return new Date(this.#holding.sinceMs);
+  }
+
+  get waitedMs(): number {
+    return this.#holding.waitedMs;
   }
 
   get licensee(): string | undefined {
@@ -348,7 +354,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   #abortSignal(): boolean {
     if (this.#abort === undefined || this.#isAborted) return false;
     this.#isAborted = true;
-    this.#abort.abort(abortReason(this.#holding));
+    this.#abort.abort(new SeatLostError(this.#holding.feature, this.#holding.end));
     return true;
   }
 }

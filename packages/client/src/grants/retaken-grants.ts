@@ -1,16 +1,11 @@
 import { errorMessage, isLicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { isAccident } from '../errors/seat-lost.ts';
 import type { Holding } from '../logic/grants/holding.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 import { type Grant, HeldGrant } from './grant.ts';
 
-const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
 const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
 const retryMs = 10_000;
-
-/** Whether nobody meant to end a grant, so that its seat may be taken again. */
-export function isAccident(code: End['code']): boolean {
-  return accidents.has(code);
-}
 
 /** Whether a denial stops the retries. An expired trial's denial does not, while servers may come back. */
 export function isFinalDenial(error: unknown): boolean {
@@ -80,7 +75,7 @@ export class RetakenGrants {
         // A product that has reported activity stays subject to the idle rule.
         if (HeldGrant.holdingOf(current).activeMs !== null) next.active();
         current = next;
-        Object.assign(holding, HeldGrant.holdingOf(next), { isLost: true });
+        Object.assign(holding, HeldGrant.holdingOf(next), { isLost: true, waitedMs: first.waitedMs });
         follow();
         if (next.holds) setLost(false);
       } catch (error) {

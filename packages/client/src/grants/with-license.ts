@@ -1,10 +1,11 @@
 import type { Runtime } from '@lic/interfaces';
 import type { Client } from '../client-interface.ts';
 import { ClientError, closedError } from '../errors/errors.ts';
+import { isAccident } from '../errors/seat-lost.ts';
 import { checkOperation } from '../options/arguments.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 import { type Grant, HeldGrant } from './grant.ts';
-import { isAccident, type RetakenGrants } from './retaken-grants.ts';
+import type { RetakenGrants } from './retaken-grants.ts';
 
 /** How often one call checks out, if each grant is reclaimed before the operation can start. */
 const checkoutsMax = 3;

@@ -1,4 +1,5 @@
 import { BlockedTime, blockLimits } from '@lic/runtime/internal/blocked-time';
+import { type Health, healthOf } from '../health.ts';
 import type { Identity } from '../options/options.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
@@ -14,7 +15,8 @@ import { LinkInputs } from './link-inputs.ts';
 import type { HandlerContext } from './message-handlers.ts';
 import { beatDueMs, isCallPending, isSessionWanted, needOf } from './needs.ts';
 import type { Output } from './outputs.ts';
-import { upgradeRequired } from './servers/failures.ts';
+import { noLeaderFailure, upgradeRequired } from './servers/failures.ts';
+import { LeaderWatch } from './servers/leader-watch.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
 import { isHealthy, lastTriesFromMs, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
@@ -31,7 +33,7 @@ export interface LogicOptions extends Servers {
 }
 
 /** The inputs with which the product begins to wait for a server. */
-const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'confirm', 'ask', 'close']);
+const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'confirm', 'ask', 'connect', 'close']);
 /** The inputs and messages that may end a grant, and never renew a lease. */
 const endingKinds: ReadonlySet<string> = new Set(['checkin', 'close', 'ending', 'ended', 'heartbeatRefused', 'error']);
 
@@ -46,6 +48,7 @@ export class ClientLogic {
   readonly #options: LogicOptions;
   readonly #entropy = new Entropy();
   readonly #links: ServerLinks;
+  readonly #watch: LeaderWatch;
   readonly #checkouts: Checkouts;
   readonly #sessionless: SessionlessRequests;
   readonly #reconnectDelay = new ReconnectDelay(this.#entropy);
@@ -79,6 +82,7 @@ export class ClientLogic {
     const emit = (output: Output) => void this.#outputs.push(output);
     const { blocked } = this;
     this.#links = new ServerLinks({ ...options, entropy: this.#entropy, emit, blocked });
+    this.#watch = new LeaderWatch(this.#links, emit, blocked);
     this.#checkouts = new Checkouts(emit, blocked);
     this.#checkins = new Checkins(emit, blocked);
     this.#confirmations = new Confirmations(emit, blocked);
@@ -121,6 +125,20 @@ export class ClientLogic {
     return this.#isClosed ? undefined : this.#session.goodbye;
   }
 
+  /** Whether the client keeps a connection to the leader even while it is idle. */
+  get isWatching(): boolean {
+    return this.#watch.isStarted;
+  }
+
+  /** The health as of the last step. */
+  health(): Health {
+    const { state } = this.#watch;
+    if (state.kind === 'available') return healthOf(state.kind, { server: state.server });
+    if (state.kind !== 'unavailable') return healthOf(state.kind);
+    const failure = noLeaderFailure(this.#links, this.#clocks.monotonicMs - state.sinceMs, this.#serversKind);
+    return healthOf(state.kind, { error: { ...failure, details: failure.details ?? {} } });
+  }
+
   /** Processes an input and returns the outputs in order. */
   step(input: Input, clocks: Clocks): readonly Output[] {
     if (input.kind === 'entropy') {
@@ -149,6 +167,7 @@ export class ClientLogic {
       // Only a late wake-up shows that the thread was blocked.
       this.#deadlines.isRunning ? nowMs + blockLimits.checkEveryMs : Infinity,
       this.#fetches.nextMs,
+      this.#closing === null ? this.#watch.nextMs(nowMs) : Infinity,
       session.bound === null && session.binding?.isOpening !== true ? Infinity : session.requests.nextRepeatMs(),
       beatDueMs(this.#context, this.#settings.leaseMs),
       this.#moving?.untilMs ?? Infinity,
@@ -219,6 +238,14 @@ export class ClientLogic {
       case 'ask':
         this.#sessionless.ask(input.call, input.body, nowMs);
         if (!this.#links.hasAnswering) this.#links.resetBackoff(nowMs);
+        break;
+      case 'watch':
+        this.#watch.start(nowMs);
+        break;
+      case 'connect':
+        this.#watch.start(nowMs);
+        this.#sessionless.connect(input.call, nowMs);
+        if (this.#links.leaderName === undefined) this.#links.resetBackoff(nowMs);
         break;
       case 'redirect':
         this.#serversKind = input.servers.kind ?? 'own';
@@ -297,10 +324,12 @@ export class ClientLogic {
     if (this.#moving !== null && (nowMs >= this.#moving.untilMs || this.#session.bound?.link !== this.#moving.from))
       this.#moving = null;
     if (this.#confirmations.size > 0) this.#confirmations.resolve(this.#session.holdings, this.#clocks);
+    if (this.#watch.isStarted && this.#closing === null) this.#watchLeader(nowMs);
     this.#expire(nowMs);
     if (this.#isClosed) return;
     const view = this.#view();
     steer(view, nowMs);
+    if (this.#closing === null) this.#watch.update(nowMs);
     if (this.#closing !== null && this.#links.all().some(({ isStale }) => isStale)) this.#closing.extend();
     // This follows the extension, because a process that has stalled notices the silence only at the close's usual end.
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) {
@@ -321,6 +350,12 @@ export class ClientLogic {
     this.#sessionless.flush(this.#links, nowMs);
     if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchTiming(this.#view()));
     this.#keepAlive();
+  }
+
+  #watchLeader(nowMs: number): void {
+    this.#watch.probe(nowMs);
+    this.#watch.update(nowMs);
+    if (this.#sessionless.size > 0 && this.#watch.state.kind === 'available') this.#sessionless.connected();
   }
 
   /** Asks a server at once whether the seats are still held. The machine may be on another network by now. */
@@ -355,6 +390,7 @@ export class ClientLogic {
       hasSessionless: this.#sessionless.size > 0,
       isMoving: this.#moving !== null,
       need: needOf(this.#context, this.#closing),
+      watched: this.#closing === null ? this.#watch.watched : undefined,
       isLostSoon: holdings.hasLost(nowMs) || nowMs >= lastTriesFromMs(lease),
       controlWaitMs: this.#options.timing.controlWaitMs,
       lease,

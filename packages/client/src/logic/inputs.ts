@@ -112,6 +112,10 @@ export type Input =
   /** The product waits until the grant has half of its lease left, or has ended. */
   | { readonly kind: 'confirm'; readonly call: CallId; readonly grant: string }
   | { readonly kind: 'ask'; readonly call: CallId; readonly body: SessionlessRequest }
+  /** The product wants the client to keep a connection to the leader from now on. */
+  | { readonly kind: 'watch' }
+  /** As `watch`, and the product waits for that connection. */
+  | { readonly kind: 'connect'; readonly call: CallId }
   /** The servers have moved. */
   | { readonly kind: 'redirect'; readonly servers: Servers }
   /** The product closes the client. `hasWaited` means that a disposal has just timed out. */

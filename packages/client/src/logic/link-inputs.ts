@@ -47,6 +47,8 @@ export class LinkInputs {
       case 'message':
         if (link === undefined) break;
         link.askedMs = Infinity;
+        link.probedMs = Infinity;
+        link.isSilent = false;
         link.heardMs = nowMs;
         fetches.receive(link, input.message);
         break;

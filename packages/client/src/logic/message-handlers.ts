@@ -91,9 +91,10 @@ export function handleMessage(context: HandlerContext, link: ServerLink, message
 
 const isBoundTo = ({ session }: HandlerContext, link: LinkId): boolean => session.bound?.link === link;
 
-const checkOf = ({ clocks }: HandlerContext, { licenses }: ServerLink): AnswerCheck => ({
+const checkOf = ({ clocks }: HandlerContext, { licenses }: ServerLink): AnswerCheck & Clocks => ({
   licenses,
   wallMs: clocks.wallMs,
+  monotonicMs: clocks.monotonicMs,
 });
 
 /** Gives back the held grants that the license of the session's server does not cover any more. */

@@ -66,6 +66,8 @@ export type CallOutput =
   | { readonly kind: 'done'; readonly call: CallId }
   | { readonly kind: 'failed'; readonly call: CallId; readonly failure: Failure }
   | { readonly kind: 'grantEvent'; readonly holding: Holding; readonly event: GrantEvent }
+  /** The client has lost its connection to the leader, or has one again. */
+  | { readonly kind: 'leaderLost' | 'leaderFound'; readonly server: string }
   | { readonly kind: 'clientEvent'; readonly event: ClientEvent };
 
 export type Output = LinkOutput | CallOutput;

@@ -94,6 +94,12 @@ export const closeAgainWaitMs = 250;
 export const closeExtensionMs = 3_000;
 /** An announced leadership transfer that has not happened after this time is ignored. */
 export const movingMsMax = 15_000;
+/** A watching client probes a connection that has been quiet for this long, ms. */
+export const probeAfterMs = 5_000;
+/** It gives the connection up if no message follows the probe within this time, ms. */
+export const probeAnswerMs = 5_000;
+/** It reports itself unavailable after this long without a leader, ms. An ordinary failover takes less. */
+export const leaderGraceMs = 10_000;
 /** Limit for a session's unanswered requests. Further requests wait. */
 export const requestsInFlightMax = 512;
 /** A session without grants is not used after this fraction of the default lease, since it may be ending. */

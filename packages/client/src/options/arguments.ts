@@ -75,7 +75,7 @@ export function checkOptions(options: unknown, call: string, known: ReadonlySet<
  * aborted.
  */
 export function checkCall(
-  call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow',
+  call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow' | 'connect',
   options: CheckoutOptions,
 ): void {
   checkOptions(options, call, optionNames[call]);

@@ -56,6 +56,7 @@ export const optionNames = {
     onQueued: true,
   }),
   checkoutAll: namesOf<CheckoutAllOptions>({ ...holder, signal: true, failFast: true }),
+  connect: new Set(['signal']),
   book: namesOf<BookOptions>({ key: true, takeOver: true, wait: true, signal: true, onQueued: true }),
   consume: namesOf<ConsumeOptions>({ ...request, ...holder, signal: true }),
   borrow: namesOf<BorrowOptions>({ ...request, store: true, for: true, until: true, signal: true }),

@@ -2,7 +2,7 @@ import type { Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { DenialError, isDenialError } from '../errors/errors.ts';
 import { type TriedSource, withTriedSources } from '../errors/tried-sources.ts';
-import type { Grant } from '../grants/grant.ts';
+import { type Grant, HeldGrant } from '../grants/grant.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 
 /** A waiting checkout tries again after this time, ms. */
@@ -16,9 +16,12 @@ export async function waitForSeat(
   isWorthWaiting = (): boolean => true,
 ): Promise<Grant> {
   const untilMs = runtime.monotonic() + wait;
-  for (let isFirst = true; ; isFirst = false) {
+  let queuedMs: number | undefined;
+  for (;;) {
     try {
-      return await attempt();
+      const grant = await attempt();
+      if (queuedMs !== undefined) HeldGrant.holdingOf(grant).waitedMs = Math.ceil(runtime.monotonic() - queuedMs);
+      return grant;
     } catch (error) {
       if (wait === 0 || !isDenialError(error) || error.code !== 'NO_SEATS' || !isWorthWaiting()) throw error;
       if (runtime.monotonic() >= untilMs) {
@@ -27,7 +30,8 @@ export async function waitForSeat(
         throw new DenialError({ ...error.denial, code: 'WAIT_OVER', message: withTriedSources(message, sources) });
       }
     }
-    if (isFirst) onQueued?.({ position: 1 });
+    if (queuedMs === undefined) onQueued?.({ position: 1 });
+    queuedMs ??= runtime.monotonic();
     await sleep(runtime, Math.min(retryMs, untilMs - runtime.monotonic()));
     signal?.throwIfAborted();
   }

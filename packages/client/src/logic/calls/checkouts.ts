@@ -4,7 +4,7 @@ import type { WireDenial } from '@lic/protocol';
 import type { WireConsumption, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
-import type { CallId, Wanted, WantedFeature } from '../inputs.ts';
+import type { CallId, Clocks, Wanted, WantedFeature } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { Session } from '../session.ts';
 import { consumptionWaitMsMax, openingPauseMsMin, waitGraceMs } from '../timing.ts';
@@ -17,6 +17,8 @@ export interface CheckoutCall {
   readonly wanted: Wanted;
   /** When the product called, monotonic ms. */
   readonly startedMs: number;
+  /** When the checkout first had to wait, monotonic ms. Undefined until then. */
+  queuedMs?: number | undefined;
 }
 
 /** The sequence number of an answered checkout, and its request unless the checkout was queued. */
@@ -88,12 +90,18 @@ export class Checkouts {
     return due;
   }
 
-  begin({ call, wanted, startedMs }: CheckoutCall, session: Session, nowMs: number, controlWaitMs: number): void {
+  begin(
+    { call, wanted, startedMs, queuedMs }: CheckoutCall,
+    session: Session,
+    nowMs: number,
+    controlWaitMs: number,
+  ): void {
     const request = session.requests.add(bodyOf(wanted, wanted.waitMs - Math.floor(nowMs - startedMs)), call);
     this.#put({
       call,
       wanted,
       startedMs,
+      queuedMs,
       seekingSinceMs: nowMs,
       request,
       isQueued: false,
@@ -137,7 +145,7 @@ export class Checkouts {
     { seq, request }: Answered,
     grants: readonly WireGrant[],
     { holdings }: Session,
-    check: AnswerCheck,
+    check: AnswerCheck & Clocks,
   ): boolean {
     const checkout = this.#take(seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
@@ -149,6 +157,8 @@ export class Checkouts {
       return false;
     }
     const held = offers.map((offer, at) => holdings.add(offer, covered[at]));
+    const { queuedMs = check.monotonicMs } = checkout;
+    for (const one of held) one.waitedMs = Math.ceil(check.monotonicMs - queuedMs);
     const [holding] = held;
     const isSingle = holding !== undefined && wanted.more === undefined;
     this.#emit(isSingle ? { kind: 'granted', call, holding } : { kind: 'grantedAll', call, holdings: held });
@@ -194,6 +204,7 @@ export class Checkouts {
     if (checkout === undefined) return;
     if (!checkout.isQueued) {
       checkout.isQueued = true;
+      checkout.queuedMs ??= nowMs;
       checkout.isDisplaced = false;
       this.#queued.set(seq, checkout);
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, Math.max(nowMs, waitEndMs(checkout)));
@@ -214,10 +225,10 @@ export class Checkouts {
       this.#ask(checkout, session, nowMs);
       return;
     }
-    const { call, wanted, startedMs } = checkout;
+    const { call, wanted, startedMs, queuedMs = nowMs } = checkout;
     const opensInMs = Math.max(denial.leftMs ?? 0, openingPauseMsMin);
     if (denial.code === 'NOT_OPEN_YET' && nowMs + opensInMs < startedMs + wanted.waitMs) {
-      this.#postponed.set(call, { call, wanted, startedMs, untilMs: nowMs + opensInMs });
+      this.#postponed.set(call, { call, wanted, startedMs, queuedMs, untilMs: nowMs + opensInMs });
       this.#emit({ kind: 'queued', call, status: { position: 1, opensInMs } });
     } else this.#fail(checkout, { code: 'DENIED', denial });
   }

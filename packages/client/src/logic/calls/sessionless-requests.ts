@@ -1,9 +1,10 @@
+import { SmallMap } from '@lic/interfaces/internal';
 import type { ErrorMessage } from '@lic/protocol';
 import type { ServerMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
-import type { Emit, Failure } from '../outputs.ts';
+import type { CallOutput, Emit, Failure } from '../outputs.ts';
 import type { ServerLink, ServerLinks } from '../servers/server-links.ts';
 
 /** How long a request waits for an answer before it goes to another server, ms. Admin requests are sent once. */
@@ -34,13 +35,15 @@ type Miss = 'refused' | 'unanswered';
 /**
  * Requests without a session: `status`, which any server answers; `return` and `present`, which the leader answers; and
  * administrative requests. Administrative requests are sent once. The others are repeated at other servers until they
- * are answered.
+ * are answered. A `connect` has the same deadline, but sends nothing.
  */
 export class SessionlessRequests {
   readonly #emit: Emit;
   readonly #blocked: BlockedTime;
   readonly #nextId: () => number;
   readonly #pending = new Set<Pending>();
+  /** When each pending `connect` began, monotonic ms. */
+  readonly #connects = new SmallMap<CallId, number>();
 
   constructor(emit: Emit, blocked: BlockedTime, nextId: () => number) {
     this.#emit = emit;
@@ -49,7 +52,21 @@ export class SessionlessRequests {
   }
 
   get size(): number {
-    return this.#pending.size;
+    return this.#pending.size + this.#connects.size;
+  }
+
+  connect(call: CallId, nowMs: number): void {
+    this.#connects.set(call, nowMs);
+  }
+
+  /** Completes the pending `connect` calls. */
+  connected(): void {
+    for (const call of [...this.#connects.keys()]) this.#endConnect({ kind: 'done', call });
+  }
+
+  #endConnect(output: Extract<CallOutput, { kind: 'done' | 'failed' }>): void {
+    this.#connects.delete(output.call);
+    this.#emit(output);
   }
 
   ask(call: CallId, body: SessionlessRequest, nowMs: number): void {
@@ -68,6 +85,7 @@ export class SessionlessRequests {
 
   /** Drops the request of a call that the product has aborted. Its promise is already rejected. */
   abandon(call: CallId): void {
+    this.#connects.delete(call);
     for (const pending of this.#pending) if (pending.call === call) this.#pending.delete(pending);
   }
 
@@ -139,6 +157,9 @@ export class SessionlessRequests {
   }
 
   expire(nowMs: number, waitMs: number, failureOf: (waitedMs: number) => Failure): void {
+    for (const [call, startedMs] of [...this.#connects.entries()])
+      if (nowMs >= this.#blocked.shift(startedMs) + waitMs)
+        this.#endConnect({ kind: 'failed', call, failure: failureOf(nowMs - startedMs) });
     for (const pending of [...this.#pending]) {
       if (nowMs < this.#blocked.shift(pending.startedMs) + waitMs) continue;
       const isUnanswered = pending.link !== null && !isRepeatable(pending);
@@ -151,11 +172,13 @@ export class SessionlessRequests {
   }
 
   failAll(failure: Failure): void {
+    for (const call of [...this.#connects.keys()]) this.#endConnect({ kind: 'failed', call, failure });
     for (const pending of [...this.#pending]) this.#fail(pending, failure);
   }
 
   nextDeadlineMs(waitMs: number): number {
     let nextMs = Infinity;
+    for (const startedMs of this.#connects.values()) nextMs = Math.min(nextMs, this.#blocked.shift(startedMs) + waitMs);
     for (const pending of this.#pending) {
       const deadlineMs = this.#blocked.shift(pending.startedMs) + waitMs;
       nextMs = Math.min(nextMs, deadlineMs, pending.againMs, askElsewhereAtMs(pending, this.#blocked));

@@ -39,6 +39,8 @@ export interface Holding {
   /** The customer's name in the license. Undefined for a client that trusts any server. */
   readonly licensee: string | undefined;
   readonly licenseId: string | undefined;
+  /** How long the checkout waited in the queue, ms. */
+  waitedMs: number;
   /** The request that this grant answers. */
   request: WantedFeature | undefined;
   /** The newest license that is known to cover the grant. */
@@ -85,6 +87,7 @@ export function newHolding(grant: Omit<WireGrant, 'state' | 'checkoutSeq'>, cove
     licensee: coverage?.licensee,
     licenseId: coverage?.licenseId,
     source: undefined,
+    waitedMs: 0,
     request: undefined,
     licensed: undefined,
     validUntilMs: Infinity,

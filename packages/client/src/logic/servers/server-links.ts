@@ -25,6 +25,10 @@ export interface ServerLink {
   hintedSinceMs: number;
   /** Whether an answer is overdue. If so, any other connection to a leader is preferred. */
   isStale: boolean;
+  /** Whether no message has arrived since an answer became overdue. */
+  isSilent: boolean;
+  /** When a probe was sent that no message has followed, monotonic ms; Infinity if there is none. */
+  probedMs: number;
   /** Since when a request without a session has had no message after it, monotonic ms; Infinity if none has. */
   askedMs: number;
   /** When the last message arrived, monotonic ms. */
@@ -116,6 +120,17 @@ export class ServerLinks {
   get hasAnswering(): boolean {
     for (const { isStale } of this.#open.values()) if (!isStale) return true;
     return false;
+  }
+
+  /** The name of the leader, if a connection that is not silent leads to it, directly or through a relay. */
+  get leaderName(): string | undefined {
+    let relayed: string | undefined;
+    for (const { isSilent, state, server, relays, control } of this.#open.values()) {
+      if (isSilent) continue;
+      if (state === 'in-control') return server.name;
+      if (state === 'standby' && relays) relayed ??= control?.name;
+    }
+    return relayed;
   }
 
   /** All open connections, by preference for requests that any server answers. */
@@ -265,6 +280,8 @@ export class ServerLinks {
       control,
       hintedSinceMs: nowMs,
       isStale: false,
+      isSilent: false,
+      probedMs: Infinity,
       askedMs: Infinity,
       heardMs: nowMs,
       doubtedSinceMs: null,
@@ -365,7 +382,9 @@ export class ServerLinks {
   goStale(id: LinkId, nowMs: number): void {
     const link = this.#open.get(id);
     const endpoint = this.#addresses.of(id);
-    if (link === undefined || link.isStale) return;
+    if (link === undefined) return;
+    link.isSilent = true;
+    if (link.isStale) return;
     link.isStale = true;
     if (endpoint === undefined) return;
     endpoint.link = null;

@@ -11,6 +11,7 @@ import {
   stormHandshakeWaitFraction,
   stormStaggerFraction,
 } from '../timing.ts';
+import type { WatchState } from './leader-watch.ts';
 import type { ReconnectDelay } from './reconnect-delay.ts';
 import type { SearchTiming, ServerLink, ServerLinks } from './server-links.ts';
 import { callSilenceMsMax, type Need, type SilenceFacts, slowAfterMs, staleAfterMs } from './silence.ts';
@@ -27,6 +28,8 @@ export interface SteeringView {
   /** Whether the bound server has announced a leadership transfer. */
   readonly isMoving: boolean;
   readonly need: Need;
+  /** The state of a client that watches its servers. Such a client wants a leader even while it is idle. */
+  readonly watched: WatchState['kind'] | undefined;
   /** Whether the lease of a seat has run out, or is about to. */
   readonly isLostSoon: boolean;
   readonly controlWaitMs: number;
@@ -51,10 +54,11 @@ export function lastTriesFromMs({ untilMs, lengthMs }: Lease): number {
 /** How long to wait for servers that make progress. */
 export function searchTiming(view: SteeringView): SearchTiming {
   const { session, need, lease, staggerMs, reconnectDelay } = view;
-  const redialMsMax = view.isLostSoon ? lostRedialMsMax : Infinity;
+  const redialMsMax = view.isLostSoon || view.watched === 'unavailable' ? lostRedialMsMax : Infinity;
   const slow = session.bound?.link ?? null;
   const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
-  if (need !== 'none' && need !== 'lost')
+  const isInGrace = view.watched === 'connecting' || view.watched === 'reconnecting';
+  if (isInGrace || (need !== 'none' && need !== 'lost'))
     return {
       staggerMs: Math.max(staggerMs, reconnectDelay.overMs * stormStaggerFraction),
       handshakeWaitMs: Math.max(handshakeWaitMsMin, reconnectDelay.overMs * stormHandshakeWaitFraction),
@@ -102,13 +106,14 @@ export function steer(view: SteeringView, nowMs: number): void {
 }
 
 /** Whether the client may delay its search. A seat that it gives back stays taken until a server hears of that. */
-function canWait({ need, session }: SteeringView): boolean {
-  return need === 'none' && session.releasing.size === 0;
+function canWait({ need, session, watched }: SteeringView): boolean {
+  return need === 'none' && watched === undefined && session.releasing.size === 0;
 }
 
 /** Whether the client needs no other connection than the one that it has. */
 function isSettled(view: SteeringView, nowMs: number): boolean {
   const { links, session, hasSessionless } = view;
+  if (view.watched !== undefined && links.best()?.isStale !== false) return false;
   if (!view.isNeeded) return !hasSessionless;
   if (session.bound === null || session.bound.isRelay || view.isMoving) return false;
   const isAskedInVain = hasSessionless && links.get(session.bound.link)?.isStale === true;
@@ -200,8 +205,10 @@ function bindBest(view: SteeringView, nowMs: number): void {
   if (isBetter) session.bind(best, nowMs);
 }
 
-function linkToKeep({ links, session, isNeeded }: SteeringView): number | null {
+function linkToKeep({ links, session, isNeeded, watched }: SteeringView): number | null {
   const bound = session.bound === null ? undefined : links.get(session.bound.link);
+  // A watching client that kept its relay would search for the leader again immediately.
+  if (watched !== undefined && session.bound?.isRelay === true) return links.best()?.id ?? null;
   if (bound !== undefined && (isNeeded || !bound.isStale)) return bound.id;
   return links.best()?.id ?? links.all()[0]?.id ?? null;
 }

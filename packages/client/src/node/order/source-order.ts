@@ -32,6 +32,7 @@ import {
   mostTelling,
 } from './source-failures.ts';
 import { type SourceRequest, SourceSearch } from './source-search.ts';
+import { SourceWatch } from './source-watch.ts';
 
 /** Other servers know nothing of a borrow that these may have lent. */
 function isFinalAtServers(error: LicError, source: Source): boolean {
@@ -48,6 +49,7 @@ export class SourceOrder implements AllSources {
   readonly #list: SourceList;
   readonly #borrowed: BorrowedGrants;
   readonly #lenders: Lenders;
+  readonly #watch: SourceWatch;
 
   constructor(parts: SourceListParts, openActivations?: (rescan: () => Promise<unknown>) => Activations) {
     const { runtime, logger, vendorKey, revoked, identity } = parts;
@@ -61,7 +63,15 @@ export class SourceOrder implements AllSources {
     });
     const connect: SourceListParts['connect'] = (setting) => parts.connect(setting, this.#lenders.returns);
     this.#list = new SourceList({ ...parts, connect }, this.activations);
+    this.#watch = new SourceWatch(runtime, (request, failures) => this.#search(request, failures));
   }
+
+  health: AllSources['health'] = () => this.#watch.health();
+
+  connect: SourceCalls['connect'] = async (options = {}) => {
+    checkCall('connect', options);
+    await this.#watch.connect(options);
+  };
 
   checkout: SourceCalls['checkout'] = async (feature, options = {}) => {
     checkCall('checkout', options);
@@ -127,6 +137,7 @@ export class SourceOrder implements AllSources {
   }
 
   async close(): Promise<void> {
+    this.#watch.stop();
     await Promise.all([this.activations?.close(), this.#list.close(), this.#borrowed.close()]);
   }
 

@@ -4,7 +4,9 @@ import type { ActivationCalls } from '../activation/activation.ts';
 import type { ServerSeats, SourceCalls } from './source.ts';
 
 /** All sources of a client together. */
-export interface AllSources extends SourceCalls, Pick<ProductClient, 'borrow' | 'returnBorrow' | 'presentBorrow'> {
+export interface AllSources
+  extends SourceCalls,
+    Pick<ProductClient, 'health' | 'borrow' | 'returnBorrow' | 'presentBorrow'> {
   /** The calls for license keys, if the product has the option `activation`. */
   readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */
@@ -17,6 +19,8 @@ export function onlyServers(servers: ServerClient): AllSources {
   return {
     activations: undefined,
     atServers: (call) => call(servers),
+    connect: (options) => client.connect(options),
+    health: () => client.health(),
     checkout: (feature, options) => client.checkout(feature, options),
     checkoutAll: (wanted, options) => client.checkoutAll(wanted, options),
     consume: (feature, options) => client.consume(feature, options),

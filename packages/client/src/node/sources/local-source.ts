@@ -1,6 +1,6 @@
 import { entitlementsOf, type License } from '@lic/core';
 import { encodeBase64url } from '@lic/core/internal';
-import type { Logger, Runtime } from '@lic/interfaces';
+import { LicError, type Logger, type Runtime } from '@lic/interfaces';
 import type { SeatSource } from '../../grants/grant.ts';
 import { listFeatures } from '../../licenses/licensed-features.ts';
 import type { Identity } from '../../options/options.ts';
@@ -37,6 +37,11 @@ export function localSource(license: License, source: SeatSource, parts: LocalSo
   const grants = new LocalGrants(stored, { runtime, logger, source, keepAlive: true });
   return {
     ...localCalls(grants, runtime),
+    async connect() {
+      const pools = [...entitlementsOf([(await stored.peek()).dated]).values()].flat();
+      if (pools.some(({ pool }) => pool.parts.some(({ endsAtMs }) => runtime.now() < endsAtMs))) return;
+      throw new LicError('EXPIRED', 'All features of the license have expired. Ask the vendor for a new license.');
+    },
     features: async () => listFeatures(entitlementsOf([(await stored.peek()).dated]), grants.source),
     hasBegun: async () => (await stored.peek()).hasBegun,
     replace: (edition, name) => grants.replace(edition, name),

@@ -8,6 +8,7 @@ import { Emitter } from '../../events/emitter.ts';
 import { type Grant, HeldGrant } from '../../grants/grant.ts';
 import { RetakenGrants } from '../../grants/retaken-grants.ts';
 import { withLicenseOf } from '../../grants/with-license.ts';
+import { type Health, healthOf, unavailableHealth } from '../../health.ts';
 import { checkedSeveral, invalid } from '../../options/arguments.ts';
 import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
@@ -83,6 +84,12 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   readonly #route: HostedRoute | undefined;
   readonly #retaken: RetakenGrants | undefined;
   readonly #sources: Promise<AllSources>;
+  /** Reads the health of the sources. Until they are open, it asks them to begin watching then. */
+  #health = (): Health => {
+    this.#isHealthWanted = true;
+    return healthOf('connecting');
+  };
+  #isHealthWanted = false;
   #closed: Promise<void> | undefined;
 
   constructor(options: NodeClientOptions, common: ClientOptions, route: HostedRoute | undefined) {
@@ -136,9 +143,25 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     const proxy = options.proxy ?? (choice.transports.find((one) => one.proxy)?.proxy as VendorProxy | undefined);
     this.#parts = { ...plan, ...trust, ...product, runtime, logger, proxy, connect };
     this.#sources = activation === undefined ? openSources(this.#parts) : openActivated(this.#parts, activation);
-    // Each call reports a failure.
-    this.#sources.catch(() => {});
+    this.#sources.then(
+      (sources) => {
+        this.#health = () => sources.health();
+        if (this.#isHealthWanted) this.health();
+      },
+      (error: unknown) => {
+        this.#health = () => unavailableHealth(error);
+      },
+    );
   }
+
+  health: ProductClient['health'] = () => (this.#closed === undefined ? this.#health() : healthOf('closed'));
+
+  connect: ProductClient['connect'] = async (options) => {
+    const sources = await this.#openSources();
+    await sources.connect(options).catch((error: unknown) => {
+      throw options?.signal?.aborted ? options.signal.reason : error;
+    });
+  };
 
   checkout: ProductClient['checkout'] = async (feature, options = {}) => {
     const grant = await this.#checkout(feature, options);

@@ -4,11 +4,15 @@ import type { ProductClient } from '../../client-interface.ts';
 import type { SeatSource } from '../../grants/grant.ts';
 
 /** The calls that every source serves. */
-export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;
+export type SourceCalls = Pick<
+  ProductClient,
+  'connect' | 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'
+>;
 
 /** What a source hands to a call. */
 export interface Seats {
-  readonly client: SourceCalls;
+  /** Only a client of servers has a health of its own. */
+  readonly client: SourceCalls & Partial<Pick<ProductClient, 'health'>>;
   /** Aborts when the source ends the call, as hosted seats do once the vendor has confirmed a refusal. */
   readonly stop?: AbortSignal;
 }

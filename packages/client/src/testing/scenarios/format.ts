@@ -20,7 +20,7 @@ interface Seats {
 export type Call =
   | ({ readonly call: 'checkout' | 'consume' | 'openBorrow' | 'book' } & Seats)
   | { readonly call: 'checkin'; readonly seat: string }
-  | { readonly call: 'features'; readonly as: string }
+  | { readonly call: 'features' | 'connect'; readonly as: string }
   | { readonly call: 'close' };
 
 export type Step =
@@ -33,6 +33,8 @@ export type Step =
   | { readonly do: 'wait'; readonly ms: number; readonly without: readonly Fields[] }
   | { readonly do: 'jump'; readonly monotonicMs: number; readonly wallMs: number }
   | { readonly do: 'holds'; readonly seat: string; readonly is: boolean }
+  | { readonly do: 'health'; readonly state: string; readonly server?: string; readonly code?: string }
+  | { readonly do: 'waited'; readonly seat: string; readonly ms: number }
   | { readonly do: 'store'; readonly content: Fields };
 
 export interface Setup {
@@ -61,7 +63,10 @@ const knownFields: Readonly<Record<Exclude<Step['do'], 'call'> | Call['call'], r
   wait: ['ms', 'without'],
   jump: ['monotonicMs', 'wallMs'],
   holds: ['seat', 'is'],
+  health: ['state', 'server', 'code'],
+  waited: ['seat', 'ms'],
   store: ['content'],
+  connect: ['call', 'as'],
   checkout: ['call', 'as', 'feature', 'count', 'version', 'releasedAt', 'waitMs', 'user', 'project', 'label'],
   consume: ['call', 'as', 'feature', 'count', 'user', 'project', 'label'],
   checkin: ['call', 'seat'],

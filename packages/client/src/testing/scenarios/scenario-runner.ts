@@ -78,6 +78,14 @@ export class ScenarioRunner {
         return this.#runtime.jump(step.monotonicMs, step.wallMs);
       case 'holds':
         return assert.equal(this.#seat(step.seat).holds, step.is);
+      case 'health': {
+        const { state, server, error } = this.#client.health();
+        return assert.deepEqual([state, server, error?.code], [step.state, step.server, step.code]);
+      }
+      case 'waited': {
+        const seat = this.#seat(step.seat);
+        return assert('waitedMs' in seat && Math.abs(seat.waitedMs - step.ms) <= 1, 'the seat reports another wait');
+      }
       case 'store':
         return this.#store.save(JSON.stringify(observations.resolve(step.content)));
     }
@@ -87,11 +95,16 @@ export class ScenarioRunner {
     if (step.call === 'close') void this.#client.close();
     else if (step.call === 'checkin') void this.#seat(step.seat)[Symbol.asyncDispose]();
     else {
-      const result = step.call === 'features' ? this.#features() : this.#call(step).then(() => ({}));
-      void result
+      void this.#resultOf(step)
         .catch((error: unknown) => ({ code: errorCode(error), message: errorMessage(error) }))
         .then((fields) => this.#observations.add({ t: 'result', call: step.as, code: 'OK', ...fields }));
     }
+  }
+
+  async #resultOf(step: Extract<Call, { as: string }>): Promise<object> {
+    if (step.call === 'features') return this.#features();
+    await ('feature' in step ? this.#call(step) : this.#client.connect());
+    return {};
   }
 
   async #features(): Promise<object> {

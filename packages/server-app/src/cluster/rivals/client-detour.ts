@@ -2,6 +2,7 @@ import { type Ledger, sha256Hex } from '@lic/core';
 import { holdOf } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
+import { probeMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
 import { errorReply } from '../../edge/clients/refusals.ts';
@@ -74,6 +75,8 @@ export class ClientDetour {
   refuses(link: ClientLink, message: ClientMessage): boolean {
     if (message.t === 'return' || message.t === 'present') return this.#defersBorrow(link, message);
     if (!('session' in message)) return false;
+    // No instance has the session of a probe.
+    if (message.t === 'heartbeat' && message.session === probeMessage.session) return false;
     if ('opening' in message && message.epoch === 0) return this.#refusesNewSession(link, message);
     // A client that has bound its session to this connection has chosen this instance.
     if (link.hasSession === true && message.t !== 'resume') return false;

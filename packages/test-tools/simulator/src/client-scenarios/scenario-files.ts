@@ -2,6 +2,7 @@ import { blockScenarios, operationScenarios } from './blocks.ts';
 import { borrowScenarios } from './borrows.ts';
 import { callScenarios } from './calls.ts';
 import { failoverScenarios } from './failover.ts';
+import { healthScenarios } from './health.ts';
 import { holderScenarios, retakenHolderScenario } from './holders.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
@@ -30,6 +31,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...holderScenarios,
   ].map(withLastCheck),
   'calls.json': [...callScenarios, retakenHolderScenario].map(withLastCheck),
+  'health.json': healthScenarios.map(withLastCheck),
   'operations.json': operationScenarios.map(withLastCheck),
   'borrows.json': borrowScenarios,
   'scheduler.json': schedulerScenarios.map(withLastCheck),

@@ -19,6 +19,7 @@ const promptlyMs = 200;
 export const listen = (server: number, mode: 'accept' | 'refuse' | 'ignore'): Steps => ({ do: 'listen', server, mode });
 export const reset = (server: number): Steps => ({ do: 'reset', server });
 export const holds = (seat: string, is: boolean): Steps => ({ do: 'holds', seat, is });
+export const health = (state: string, fields: Fields = {}): Steps => ({ do: 'health', state, ...fields });
 export const store = (content: Fields): Steps => ({ do: 'store', content });
 export const call = (name: string, fields: Fields = {}): Steps => ({ do: 'call', call: name, ...fields });
 export const checkin = (seat: string): Steps => call('checkin', { seat });
