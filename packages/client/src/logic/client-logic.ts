@@ -350,6 +350,7 @@ export class ClientLogic {
     this.#sessionless.flush(this.#links, nowMs);
     if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchTiming(this.#view()));
     this.#keepAlive();
+    if (this.#watch.isStarted) this.#watch.pauseSearch(nowMs, { isIdle: !this.#isKeptAlive });
   }
 
   #watchLeader(nowMs: number): void {

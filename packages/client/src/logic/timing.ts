@@ -100,6 +100,9 @@ export const probeAfterMs = 5_000;
 export const probeAnswerMs = 5_000;
 /** It reports itself unavailable after this long without a leader, ms. An ordinary failover takes less. */
 export const leaderGraceMs = 10_000;
+/** Node can't exit during a dial. So an idle client that searches pauses this often, and for this long, ms. */
+export const idleSearchMs = 10_000;
+export const idleSearchPauseMs = 100;
 /** Limit for a session's unanswered requests. Further requests wait. */
 export const requestsInFlightMax = 512;
 /** A session without grants is not used after this fraction of the default lease, since it may be ending. */

@@ -1,7 +1,7 @@
 import { probeMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Emit } from '../outputs.ts';
-import { leaderGraceMs, probeAfterMs, probeAnswerMs } from '../timing.ts';
+import { idleSearchMs, idleSearchPauseMs, leaderGraceMs, probeAfterMs, probeAnswerMs } from '../timing.ts';
 import { permanentFailure } from './failures.ts';
 import type { ServerLink, ServerLinks } from './server-links.ts';
 
@@ -22,6 +22,8 @@ export class LeaderWatch {
   #isStarted = false;
   /** Whether the loss of a leader was reported, and no return since. */
   #isLossReported = false;
+  /** When the search pauses next, monotonic ms; Infinity unless an idle client is searching. */
+  #pauseAtMs = Infinity;
 
   constructor(links: ServerLinks, emit: Emit, blocked: BlockedTime) {
     this.#links = links;
@@ -60,6 +62,16 @@ export class LeaderWatch {
     }
   }
 
+  /** Interrupts a search that nobody waits for, so that a process without other work can exit. */
+  pauseSearch(nowMs: number, { isIdle }: { readonly isIdle: boolean }): void {
+    if (!isIdle || this.#links.searchSinceMs === null) this.#pauseAtMs = Infinity;
+    else if (this.#pauseAtMs === Infinity) this.#pauseAtMs = nowMs + idleSearchMs;
+    else if (nowMs >= this.#pauseAtMs) {
+      this.#links.pauseDials(nowMs + idleSearchPauseMs);
+      this.#pauseAtMs = nowMs + idleSearchMs;
+    }
+  }
+
   /** Updates the state from the open connections. */
   update(nowMs: number): void {
     const state = this.#state;
@@ -79,7 +91,12 @@ export class LeaderWatch {
    */
   nextMs(nowMs: number): number {
     if (!this.#isStarted) return Infinity;
-    return Math.min(nowMs + probeAfterMs, this.#graceEndMs, ...this.#links.all().map((link) => this.#dueMs(link)));
+    return Math.min(
+      nowMs + probeAfterMs,
+      this.#graceEndMs,
+      this.#pauseAtMs,
+      ...this.#links.all().map((link) => this.#dueMs(link)),
+    );
   }
 
   #found(server: string): void {

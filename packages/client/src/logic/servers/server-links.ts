@@ -77,6 +77,7 @@ export class ServerLinks {
   readonly #emit: Emit;
   readonly #blocked: BlockedTime;
   #searchSinceMs: number | null = null;
+  #pausedUntilMs = -Infinity;
 
   constructor(parts: AddressBookParts & { readonly emit: Emit; readonly blocked: BlockedTime }) {
     this.#addresses = new AddressBook(parts);
@@ -236,12 +237,18 @@ export class ServerLinks {
 
   /** Dials the addresses that are due in the running search. */
   dialDue(nowMs: number, timing: SearchTiming): void {
-    this.#dials.beginDue(nowMs, this.#dialTiming(timing));
+    if (nowMs >= this.#pausedUntilMs) this.#dials.beginDue(nowMs, this.#dialTiming(timing));
+  }
+
+  /** Cancels the pending dials, and begins no others before `untilMs`. */
+  pauseDials(untilMs: number): void {
+    this.#dials.cancelAll();
+    this.#pausedUntilMs = untilMs;
   }
 
   /** When the running search dials its next address, monotonic ms. */
   nextDialMs(timing: SearchTiming): number {
-    return this.#dials.nextMs(this.#dialTiming(timing));
+    return Math.max(this.#pausedUntilMs, this.#dials.nextMs(this.#dialTiming(timing)));
   }
 
   accepted(id: LinkId, nowMs: number): void {

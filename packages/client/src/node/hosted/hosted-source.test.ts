@@ -9,6 +9,8 @@ import type { Grant } from '../../grants/grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
+import { SourceSearch } from '../order/source-search.ts';
+import { SourceWatch } from '../order/source-watch.ts';
 import type { Refresh, ServerSeats } from '../sources/source.ts';
 import { HostedSource } from './hosted-source.ts';
 
@@ -109,6 +111,27 @@ test('a checkout proves the secret, and needs no service', async () => {
   const { checkout, vendor } = await hosted();
   expect((await checkout()).feature).toBe('compare');
   expect(vendor.requests).toBe(0);
+});
+
+test('an idle client that is asked for its health follows a move, and rarely asks the service', async () => {
+  const { served, runtime, source, record, vendor } = await hosted();
+  const watch = new SourceWatch(runtime, (request, failures = new Map()) =>
+    new SourceSearch(request, {
+      runtime,
+      vendor: undefined,
+      failures,
+      sources: async () => [source],
+      checkOpen() {},
+    }).run(),
+  );
+  const reaches = (state: string): Promise<boolean> =>
+    served.world.run({ forMs: 80_000, until: () => watch.health().state === state });
+  expect([await reaches('available'), vendor.requests]).toEqual([true, 0]);
+  served.kill(1);
+  served.triad.setLeader(2);
+  vendor.answer = async () => ({ ...record, issuedAtMs: 1, addresses: served.addresses.slice(1, 2) });
+  expect([await reaches('unavailable'), await reaches('available'), vendor.requests]).toEqual([true, true, 1]);
+  watch.stop();
 });
 
 test('no proof is sent without a certificate', async () => {

@@ -12,6 +12,7 @@ import {
   send,
   wait,
 } from './steps.ts';
+import { setup } from './values.ts';
 
 const probe = { t: 'heartbeat', session: 'AAAAAAAAAAAAAAAAAAAAAA', epoch: 1, number: 2_147_483_647 };
 const refusal = { t: 'heartbeatRefused', number: '$it.number', code: 'ENDED' };
@@ -61,7 +62,7 @@ export const healthScenarios: readonly Scenario[] = [
       wait(120_000),
       serve('leader3'),
       wait(10_200),
-      health('available', { server: 'tertiary' }),
+      health('available', { server: 'secondary-2' }),
     ],
   },
   {
@@ -74,7 +75,7 @@ export const healthScenarios: readonly Scenario[] = [
       health('reconnecting'),
       serve('leader2'),
       wait(3_000),
-      health('available', { server: 'secondary' }),
+      health('available', { server: 'secondary-1' }),
     ],
   },
   {
@@ -90,7 +91,7 @@ export const healthScenarios: readonly Scenario[] = [
       serve('leader2'),
       send({ t: 'control', state: 'standby', term: 2, control: '$server2' }, 'hello'),
       wait(10_200),
-      health('available', { server: 'secondary' }),
+      health('available', { server: 'secondary-1' }),
     ],
   },
   {
@@ -129,7 +130,9 @@ export const healthScenarios: readonly Scenario[] = [
       checkout('a', { waitMs: 60_000 }),
       expect({ t: 'checkout', seq: 1 }, { as: 'first' }),
       wait(100),
-      reply('first', 'queued', { place: { checkoutSeq: 1, feature: 'compare', position: 1 } }),
+      reply('first', 'queued', {
+        place: { id: 'q1', checkoutSeq: 1, feature: 'compare', count: 1, position: 1, untilMs: setup.wallMs + 60_000 },
+      }),
       wait(3_000),
       send({ t: 'granted', seq: 1, epoch: 1, grant: grant(1), licenseHash: '$licenseHash' }, 'first'),
       result('a', 'OK'),

@@ -52,7 +52,7 @@ describe("an idle client's health", { tags: 'slow' }, () => {
     if (seenAs === 'frozen') cluster.server(1).runtime.pause();
     else cluster.server(1).kill({ seenAs });
     await staysReady(21_000);
-    expect(client.health().server).toMatch(/secondary|tertiary/);
+    expect(client.health().server).toMatch(/^secondary/);
     expect(logged).toEqual(lostAndBack);
   });
 

@@ -59,6 +59,14 @@ describe('of several instances of one license, one grants', () => {
   });
 });
 
+it('an instance with a rival does not send a client away for its probes', { tags: 'slow' }, async () => {
+  const cluster = await restoredThrice(await Cluster.start(twoSeats));
+  const client = clientOf(cluster, 3);
+  await cluster.during(client.connect());
+  await cluster.world.run({ forMs: 6_000, until: () => client.health().state !== 'available' });
+  expect(client.health().state).toBe('available');
+});
+
 describe('the instance that continues', () => {
   it('is the recovered one, not stale servers whose clocks are behind', { tags: 'guarantee' }, async () => {
     const cluster = await recoveredOnThird();
