@@ -6,6 +6,7 @@ import { asCounted, Beliefs } from '../checks/beliefs.ts';
 import { checkBookings } from '../checks/booking-checks.ts';
 import { ConsensusChecks } from '../checks/consensus-checks.ts';
 import { CoverageChecks } from '../checks/coverage-checks.ts';
+import { HolderChecks } from '../checks/holder-checks.ts';
 import { KeptChecks } from '../checks/kept-checks.ts';
 import { LogChecks } from '../checks/log-checks.ts';
 import { MeterChecks } from '../checks/meter-checks.ts';
@@ -45,6 +46,7 @@ export class RunChecks {
   readonly meters: MeterChecks;
   readonly usage: UsageChecks;
   readonly rightful: CoverageChecks;
+  readonly holders: HolderChecks;
   readonly #kept: KeptChecks;
   readonly #coverage: Coverage;
   readonly #trace: Trace;
@@ -62,6 +64,7 @@ export class RunChecks {
     this.usage = new UsageChecks(fail);
     this.meters = new MeterChecks(fail);
     this.rightful = new CoverageChecks(fail);
+    this.holders = new HolderChecks(fail);
     const rules = new RuleChecks(fail);
     const rulePaths = new RulePaths(coverage);
     this.log = new LogChecks({
@@ -79,6 +82,7 @@ export class RunChecks {
         this.usage.applied(result);
         this.meters.applied(result);
         this.rightful.applied(entry);
+        this.holders.applied(entry);
         checkAddress(entry, fail);
         checkBookings(entry, fail);
         rules.applied(entry);

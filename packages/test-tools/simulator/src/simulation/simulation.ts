@@ -175,6 +175,7 @@ export class Simulation {
       calls: checks.history,
       meters: checks.meters,
       rightful: checks.rightful,
+      holders: checks.holders,
       onGranted: (client, grant) => checks.granted(client, grant),
       believed: (client, seats) => checks.beliefs.add(client, seats),
       standing: () => log.borrowed(),

@@ -5,11 +5,14 @@ import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '
 import type { MeterChecks } from '../checks/meter-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
+import type { Plan } from '../simulation/plan.ts';
+import { generateHolder } from './identities.ts';
 
 export interface ConsumerParts {
   readonly name: string;
   readonly world: VirtualWorld;
   readonly network: MemoryNetwork;
+  readonly plan: Plan;
   readonly random: SeededRandom;
   readonly servers: readonly string[];
   /** A metered feature. */
@@ -86,12 +89,13 @@ export class Consumer {
 
   /** Returns whether the process is still alive. */
   async #consume(client: Client, runtime: VirtualRuntime): Promise<boolean> {
-    const { random, feature, meters, fail, note, name } = this.#parts;
+    const { random, feature, meters, fail, note, name, plan } = this.#parts;
     const count = random.between(1, 4);
     const countMin = random.chance(shares.part) ? 1 : count;
     const giveUp = new AbortController();
     if (random.chance(shares.giveUp)) runtime.setTimer(random.float() * giveUpMsMax, () => giveUp.abort());
-    const asked = client.consume(feature, { count, countMin, signal: giveUp.signal });
+    const holder = generateHolder(random, plan.says);
+    const asked = client.consume(feature, { ...holder, count, countMin, signal: giveUp.signal });
     if (random.chance(shares.death)) {
       asked.catch(() => undefined);
       meters.unresolved(count);

@@ -1,8 +1,8 @@
-import type { FeatureRequest, Identity } from '@lic/client';
+import type { FeatureRequest, HolderOptions, Identity } from '@lic/client';
 import type { SeededRandom } from '@lic/testkit';
 
-/** The attributes that products send besides user and host, if the plan enables them. */
-export const attributeKinds = ['project', 'product', 'display'] as const;
+/** The attributes that products send besides user and host, if the plan enables them. With `holder` they are services. */
+export const attributeKinds = ['project', 'product', 'display', 'holder'] as const;
 
 /** One of {@link attributeKinds}. */
 export type Attribute = (typeof attributeKinds)[number];
@@ -16,6 +16,8 @@ export const earlyRelease = '2025-06-01';
 const shareKeys = ['drawing-1', 'drawing-2'];
 /** Release dates before and after the expiry of the licenses' maintenance. */
 const releases = [earlyRelease, earlyRelease, earlyRelease, '2026-06-01'];
+/** The users of services. The first two are one user, and rules may name all but the last. */
+const serviceUsers = ['user of client-1', 'User of Client-1', 'user of client-2', 'user of client-3', 'guest'];
 /** Releases from then on are not covered. */
 export const supportedUntil = '2025-12-31';
 
@@ -65,5 +67,15 @@ export function generateUse(
     ...(says.includes('display') ? { display: random.pick(displays) } : {}),
     shareKey: random.pick(shareKeys),
     releasedAt: random.pick(releases),
+  };
+}
+
+/** Generates whom a service's request is for. Each field may be missing. */
+export function generateHolder(random: SeededRandom, says: readonly Attribute[]): HolderOptions {
+  if (!says.includes('holder')) return {};
+  return {
+    user: random.chance(0.5) ? random.pick(serviceUsers) : undefined,
+    project: random.chance(0.3) ? random.pick(projects) : undefined,
+    label: random.chance(0.5) ? `trace-${random.between(1, 1_000_000)}` : undefined,
   };
 }

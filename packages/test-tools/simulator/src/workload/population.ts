@@ -3,6 +3,7 @@ import type { GrantView } from '@lic/core';
 import type { MemoryNetwork, VirtualWorld } from '@lic/testkit';
 import type { Believed } from '../checks/beliefs.ts';
 import type { CoverageChecks } from '../checks/coverage-checks.ts';
+import type { HolderChecks } from '../checks/holder-checks.ts';
 import type { MeterChecks } from '../checks/meter-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import type { Feature } from '../cluster/cluster-license.ts';
@@ -32,6 +33,7 @@ export interface PopulationParts {
   readonly calls: CallObserver;
   readonly meters: MeterChecks;
   readonly rightful: CoverageChecks;
+  readonly holders: HolderChecks;
   readonly onGranted: (client: string, grant: Grant) => void;
   /** A laptop believes that it has borrowed these seats. */
   readonly believed: (client: string, seats: Believed) => void;

@@ -1,13 +1,14 @@
-import { type Client, createClient, type FeatureRequest, type Grant, isDenialError } from '@lic/client';
+import { type Client, createClient, type FeatureRequest, type Grant, type Identity, isDenialError } from '@lic/client';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, SeenAs, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { CoverageChecks } from '../checks/coverage-checks.ts';
+import type { HolderChecks } from '../checks/holder-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { countedSeats, type Feature, vendorKeys } from '../cluster/cluster-license.ts';
 import { type Plan, pickMs } from '../simulation/plan.ts';
 import type { CallObserver, ClientCall, ClientOutcome } from './client-calls.ts';
-import { generateUse, identityOf } from './identities.ts';
+import { generateHolder, generateUse, identityOf } from './identities.ts';
 import type { Machine } from './machine.ts';
 
 export interface ProductParts {
@@ -29,6 +30,7 @@ export interface ProductParts {
   readonly onGranted: (client: string, grant: Grant) => void;
   readonly calls: CallObserver;
   readonly rightful: CoverageChecks;
+  readonly holders: HolderChecks;
   /** The number of the run's next call. */
   readonly nextCall: () => number;
 }
@@ -84,6 +86,7 @@ export class Product {
    * run.
    */
   readonly #use: SeededRandom;
+  readonly #identity: Identity;
   #isWorking = true;
   #closed: Promise<void> | undefined;
 
@@ -94,11 +97,12 @@ export class Product {
     this.name = name;
     const wallOffsetMs = random.fork('date').pick(wallOffsetsMs);
     this.runtime = world.runtime(name, { drift: (random.float() - 0.5) * 0.008, wallOffsetMs });
+    this.#identity = { ...identityOf(name, parts.plan.says), user: `user of ${machine.name}` };
     this.client = createClient({
       servers,
       transports: [parts.rightful.watch(name, network.transport(name))],
       vendorKey: vendorKeys,
-      identity: { ...identityOf(name, parts.plan.says), user: `user of ${machine.name}` },
+      identity: this.#identity,
       runtime: { ...this.runtime, processes: machine.add(this.runtime) },
     });
   }
@@ -139,8 +143,9 @@ export class Product {
 
   /** One operation under one or more seats, of one feature or of several at once. */
   async #operation(): Promise<void> {
-    const { note, fail, onGranted, rightful } = this.#parts;
+    const { note, fail, onGranted, rightful, holders, plan } = this.#parts;
     const { wanted, wait } = this.#wanted();
+    const holder = generateHolder(this.#use, plan.says);
     const what = `${wanted.map(wantedText).join(' and ')}${wait > 0 ? `, waiting ${wait} ms` : ''}`;
     const patience = this.#patience();
     const together = wanted.length > 1 ? this.#parts.nextCall() : undefined;
@@ -154,8 +159,8 @@ export class Product {
       const [first] = wanted;
       grants =
         wanted.length > 1
-          ? await this.client.checkoutAll(wanted, signal)
-          : [await this.client.checkout(first!.feature, { ...first, wait, ...signal })];
+          ? await this.client.checkoutAll(wanted, { ...holder, ...signal })
+          : [await this.client.checkout(first!.feature, { ...first, ...holder, wait, ...signal })];
       for (const [at, { id, version, count }] of grants.entries())
         answers[at]!({ kind: 'granted', grant: id, version, count });
     } catch (error) {
@@ -177,7 +182,10 @@ export class Product {
       patience?.end();
     }
     note(this.name, `granted ${what}: ${grants.map(({ id, count }) => `${id} × ${count}`).join(', ')}`);
-    for (const grant of grants) onGranted(this.name, grant);
+    for (const grant of grants) {
+      onGranted(this.name, grant);
+      holders.granted(grant.id, this.#identity, holder);
+    }
     await Promise.all(grants.map((grant) => this.#hold(grant)));
   }
 
