@@ -9,7 +9,7 @@ type ControlMessage = Extract<ServerMessage, { t: 'control' }>;
 /** The source and the receivers of announcements. */
 export interface LeaderAnnouncerParts {
   readonly status: ServerStatus;
-  readonly relays: Pick<Relays, 'isOpen'>;
+  readonly relays: Pick<Relays, 'isOpen' | 'hasHolderFields'>;
   readonly broadcast: (message: ControlMessage) => void;
 }
 
@@ -70,7 +70,7 @@ export class LeaderAnnouncer {
       control: status.leaderHint(),
       ...(relays.isOpen ? { relays: true } : {}),
       ...(status.isAvoided ? { avoid: true } : {}),
-      ...(status.hasHolderFields ? { holderFields: true } : {}),
+      ...(relays.hasHolderFields ? { holderFields: true } : {}),
     };
   }
 }

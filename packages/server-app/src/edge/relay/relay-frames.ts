@@ -23,9 +23,9 @@ export const relayFrame = {
 
 /**
  * The body of a `serves` frame. `protocol` is the highest version of the client protocol that the sender understands,
- * or null if the sender serves no sessions.
+ * or null if the sender serves no sessions. `holderFields` is as in the sender's welcome.
  */
-export const servesSchema = z.object({ protocol: z.int().min(1).nullable() });
+export const servesSchema = z.object({ protocol: z.int().min(1).nullable(), holderFields: z.boolean().optional() });
 
 /**
  * The body of an `open` frame. `remote` is the client's address as the relaying server saw it, and `protocol` is the

@@ -19,6 +19,12 @@ import {
 } from './relay-frames.ts';
 import { RelayedConnection } from './relayed-connection.ts';
 
+/** What a server offers to the clients of its peers. */
+export interface Serving {
+  readonly isServing: boolean;
+  readonly hasHolderFields: boolean;
+}
+
 /** The callbacks of a link's owner. */
 export interface RelayLinkOwner {
   readonly logger: Logger;
@@ -50,6 +56,8 @@ interface Incoming {
 export class RelayLink {
   /** The highest version of the client protocol that the peer serves; null if it serves no sessions. */
   protocolMax: number | null = null;
+  /** Whether the peer honors a request's `user`, `project` and `label`. */
+  hasHolderFields = false;
   readonly #link: PeerLink;
   readonly #owner: RelayLinkOwner;
   readonly #outbox: FairOutbox;
@@ -58,6 +66,7 @@ export class RelayLink {
   readonly #incoming = new Map<number, Incoming>();
   #lastRelay = 0;
   #announcedServing = false;
+  #announcedHolderFields = false;
 
   constructor(link: PeerLink, owner: RelayLinkOwner) {
     this.#link = link;
@@ -69,13 +78,15 @@ export class RelayLink {
     });
   }
 
-  /** Notifies the peer whether sessions are served here. */
-  announceServing(isServing: boolean): void {
-    if (isServing === this.#announcedServing) return;
+  /** Notifies the peer whether sessions are served here, and with which fields. */
+  announceServing({ isServing, hasHolderFields }: Serving): void {
+    const holderFields = isServing && hasHolderFields;
+    if (isServing === this.#announcedServing && holderFields === this.#announcedHolderFields) return;
+    this.#announcedHolderFields = holderFields;
     this.#announcedServing = isServing;
     const protocol = isServing ? protocolVersions.max : null;
     // Without `bookings`, a standby of 1.1.0 would remove the key of a booking from each checkout.
-    this.#link.send(encodeRelayJson(relayFrame.serves, 0, { protocol, bookings: true }));
+    this.#link.send(encodeRelayJson(relayFrame.serves, 0, { protocol, bookings: true, holderFields }));
   }
 
   /** Relays a client's message. Returns false if too many bytes are already queued, and the message is dropped. */
@@ -148,6 +159,7 @@ export class RelayLink {
       case relayFrame.serves: {
         const serves = readRelayJson(servesSchema, frame);
         this.protocolMax = serves?.protocol ?? null;
+        this.hasHolderFields = serves?.holderFields === true;
         this.#owner.onServes();
         return;
       }

@@ -126,6 +126,7 @@ export function makeRelays(): TestRelays {
   const status = (state: LeaderView['state']): RelaysParts['status'] => ({
     view: () => ({ state, term: 1, leader: 'control', trouble: null }),
     isServing: state === 'in-control',
+    hasHolderFields: state === 'in-control',
     onChange() {},
     changed() {},
   });

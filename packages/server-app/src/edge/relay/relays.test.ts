@@ -34,6 +34,12 @@ describe('a relay', () => {
     for (const { length } of [...test.up.sent, ...test.down.sent]) expect(length).toBeLessThanOrEqual(partBytesMax + 5);
   });
 
+  it("offers the leader's holder fields, although the stand-by's own ledger is behind", () => {
+    expect(test.standby.hasHolderFields).toBe(true);
+    test.up.end();
+    expect(test.standby.hasHolderFields).toBe(false);
+  });
+
   it('is only for clients that ask for it', () => {
     expect(test.standby.pass(testClient(1, false), heartbeat)).toBe(false);
     expect(test.served).toEqual([]);

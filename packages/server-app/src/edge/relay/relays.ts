@@ -3,14 +3,13 @@ import type { ClientMessage, ServerState } from '@lic/protocol';
 import type { HelloMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../clients/client-link.ts';
 import { errorReply } from '../clients/refusals.ts';
-import { RelayLink, type RelayLinkOwner } from './relay-link.ts';
+import { RelayLink, type RelayLinkOwner, type Serving } from './relay-link.ts';
 
 /** The dependencies of {@link Relays}. */
 export interface RelaysParts extends Pick<RelayLinkOwner, 'accept' | 'onEnded'> {
   readonly logger: Logger;
   readonly peers: Pick<PeerNetwork, 'channel'>;
-  readonly status: {
-    readonly isServing: boolean;
+  readonly status: Serving & {
     view(): { readonly state: ServerState; readonly leader: PeerId | null };
     onChange(listener: () => void): unknown;
     changed(): void;
@@ -32,7 +31,7 @@ export class Relays {
     peers.channel('relay').onLink((peerLink) => {
       const link = new RelayLink(peerLink, { logger, accept, onEnded, onServes: () => status.changed() });
       this.#links.set(peerLink.peer, link);
-      link.announceServing(status.isServing);
+      link.announceServing(status);
       peerLink.onClose(({ message }) => {
         if (this.#links.get(peerLink.peer) === link) this.#links.delete(peerLink.peer);
         link.end(`The link to the other server was closed: ${message}`);
@@ -46,12 +45,19 @@ export class Relays {
     return this.#leaderLink !== undefined;
   }
 
+  /**
+   * Whether a request that is sent to this server may say whom it is for. A stand-by also relays while its own ledger is
+   * behind, as after a restart, so it asks the leader too.
+   */
+  get hasHolderFields(): boolean {
+    return this.#parts.status.hasHolderFields || this.#leaderLink?.hasHolderFields === true;
+  }
+
   /** Notifies the peers whether sessions are served here, and ends relays to a server that is not the leader. */
   #follow(): void {
-    const { isServing } = this.#parts.status;
     const leaderLink = this.#leaderLink;
     for (const link of this.#links.values()) {
-      link.announceServing(isServing);
+      link.announceServing(this.#parts.status);
       if (link !== leaderLink) link.leaveAll('The leader changed.');
     }
   }

@@ -30,7 +30,7 @@ type WelcomeParts = Pick<
 >;
 
 interface WelcomeFacts {
-  readonly relays: Pick<Relays, 'isOpen'>;
+  readonly relays: Pick<Relays, 'isOpen' | 'hasHolderFields'>;
   readonly returnTimes: ReturnTimes | undefined;
   /** The shortest time for which a client waits for an answer before it repeats a request, ms. */
   readonly repeatAfterMsMin: number;
@@ -79,7 +79,7 @@ export async function makeWelcome(
     control: control && forPage(control),
     ...(relays.isOpen ? { relays: true } : {}),
     ...(status.isAvoided ? { avoid: true } : {}),
-    ...(status.hasHolderFields ? { holderFields: true } : {}),
+    ...(relays.hasHolderFields ? { holderFields: true } : {}),
     servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
       repeatAfterMs: Math.max(
