@@ -120,7 +120,11 @@ export class ServerStatus {
 
   /** Whether a checkout or a consumption may say whom it is for. */
   get hasHolderFields(): boolean {
-    return this.#parts.ledger.summary().ledgerVersion >= holderFieldsVersion;
+    const { ledgerVersion, licenseHash } = this.#parts.ledger.summary();
+    // A new triad's first leader has yet to choose the version, and its clients must not be told to upgrade meanwhile.
+    // If it chooses an older one, it refuses the fields itself.
+    if (licenseHash === null) return this.view().state === 'in-control';
+    return ledgerVersion >= holderFieldsVersion;
   }
 
   /** Why this server has been replaced; null if it has not. */

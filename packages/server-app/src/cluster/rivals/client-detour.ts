@@ -13,7 +13,7 @@ import type { RivalWatch } from './rival-watch.ts';
 export interface ClientDetourParts extends Pick<ServerContext, 'runtime' | 'timing'> {
   readonly options: Pick<ServerContext['options'], 'settings'>;
   readonly ledger: Pick<Ledger, 'summary' | 'session' | 'borrow' | 'replyWithoutEffect' | 'longestHoldMs'>;
-  readonly status: Pick<ServerContext['status'], 'view' | 'leaderHint'>;
+  readonly status: Pick<ServerContext['status'], 'view' | 'leaderHint' | 'hasHolderFields'>;
   /** Announces the leader to a client. */
   readonly announce: (link: ClientLink) => void;
   /** Undefined until the server has joined its triad. */
