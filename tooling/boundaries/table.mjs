@@ -199,6 +199,7 @@ export const importOrder = {
     'denials',
     'bookings',
     ['checkout', 'meters'],
+    'assignment',
     'borrows',
     'terms',
     ['apply', 'snapshot'],

@@ -42,6 +42,7 @@ export {
   personalSecretOf,
   publicKeyOfAccessId,
 } from './hosting/personal-key.ts';
+export type { AssignmentPlanner, Presence, QueueViews } from './ledger/assignment/assignment-planner.ts';
 export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
 export type {
   ActCommand,

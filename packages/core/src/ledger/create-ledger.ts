@@ -6,28 +6,22 @@ import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { mayTakeLong } from './apply/long-commands.ts';
 import { preparePolicy } from './apply/policy-command.ts';
+import { AssignmentPlanner, type QueueViews } from './assignment/assignment-planner.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
-import { type Assignable, assignableIn } from './checkout/serve-queue.ts';
 import { decodeCommand } from './commands/command-codec.ts';
 import type { InitializeCommand, InstallCommand, LedgerCommand, PolicyCommand } from './commands/commands.ts';
 import { whyUndecodable } from './commands/version-gates.ts';
-import {
-  knowsVersion,
-  type LedgerVersionRange,
-  ledgerVersions,
-  usableSeatsVersion,
-} from './contract/ledger-versions.ts';
+import { knowsVersion, type LedgerVersionRange, ledgerVersions } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
-import type { AssignableView, GrantView, NamedSeatView, PoolView } from './contract/views.ts';
+import type { GrantView, NamedSeatView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger } from './ledger.ts';
 import { consumerOf } from './meters/consume-request.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
-import { isAllClosed } from './pools/closed-pools.ts';
 import { userKey } from './pools/holders.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
@@ -104,7 +98,7 @@ interface Prepared {
 /** Creates an empty ledger. The first command initializes it. */
 export function createLedger(
   options: LedgerOptions,
-): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews {
+): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -118,6 +112,8 @@ export function createLedger(
     snapshots = [...snapshots, begun];
     return begun;
   };
+
+  const planAssignments: QueueViews['planAssignments'] = (presenceOf) => new AssignmentPlanner(() => state, presenceOf);
 
   function* addPolicy(to: Prepared, command: PolicyCommand): Generator<void, void> {
     to.policy = yield* preparePolicy(state, command);
@@ -210,16 +206,16 @@ export function createLedger(
       return session === undefined ? [] : queuedCheckoutsOf(session).map(viewQueuedCheckout);
     },
     isQueued: (entry) => state.queuedCheckouts.get(serialOf('q', entry)) !== undefined,
-    assignable: (isBound) =>
-      (isAllClosed(state) ? [] : [...state.queued])
-        .flatMap((queue) => assignableIn(state, queue, isBound) ?? [])
-        .sort((a, b) => a.entry.serial - b.entry.serial)
-        .map((found) => viewAssignable(state, found)),
-    queue: (name) => map((state.features.get(name)?.queue.checkouts ?? []).values(), viewQueuedCheckout),
+    assignable(isBound) {
+      const planner = planAssignments((session) => (isBound(session) ? 'present' : 'absent'));
+      return planner.next({ countMax: Infinity, areTermsChanging: false });
+    },
+    planAssignments,
+    queue: (name) => map(state.features.get(name)?.queue.checkouts ?? [], viewQueuedCheckout),
     queueNameOf: (name) => state.features.get(name)?.queue.name ?? name,
     queueHeads: () =>
       [...state.queued]
-        .flatMap(({ checkouts: entries }) => entries[0] ?? [])
+        .flatMap(({ checkouts }) => checkouts.first() ?? [])
         .sort((a, b) => a.serial - b.serial)
         .map(viewQueuedCheckout),
     endingGrants: () => viewGrants(state.endingGrants.walk()),
@@ -320,17 +316,6 @@ function viewPools(state: LedgerState, nowMs = 0): IterableIterator<PoolView> {
       viewReserved(state, pool),
     );
   });
-}
-
-/**
- * Builds the view of an assignable entry. The view names the pool if several could serve it, since seats of another
- * pool may be kept for a checkout further ahead.
- */
-function viewAssignable({ version }: LedgerState, { entry, pool }: Assignable): AssignableView {
-  const { sources } = entry.feature;
-  const isOneOfSeveral =
-    sources.some(({ covered }) => covered !== undefined) || (sources.length > 1 && version >= usableSeatsVersion);
-  return isOneOfSeveral ? { ...viewQueuedCheckout(entry), pool: pool.serial } : viewQueuedCheckout(entry);
 }
 
 function viewGrants(grants: IterableIterator<Grant>): IterableIterator<GrantView> {

@@ -99,11 +99,12 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   /** Whether the queue entry with this id still waits; O(1). */
   isQueued?(entry: string): boolean;
   /**
-   * For each queue, the first entry whose session `isBound`, if the free seats suffice for it. If they don't, no later
-   * entry gets a seat that the first entry could use, so that a large request does not starve. An entry that accepts a
-   * lower version may still be served. Entries of unbound sessions keep their position and are skipped. O(1) for a
-   * queue without free seats, else O(entries skipped). Empty while checkouts are not open. The caller decides when a
-   * queue may be served at all (guarantee Q3 Queue order).
+   * The entries whose session `isBound` and that the free seats can serve together, in the order in which to assign
+   * them. If the seats don't suffice for an entry, no later entry gets a seat that it could use, so that a large request
+   * does not starve. An entry that accepts a lower version may still be served. Entries of unbound sessions keep their
+   * position and are skipped. An entry that gets only a part of its count is listed only as the sole one of its queue.
+   * O(queue entries). Empty while checkouts are not open. The caller decides when a queue may be served at all
+   * (guarantee Q3 Queue order).
    */
   assignable(isBound: (session: string) => boolean): readonly AssignableView[];
   /** Iterates lazily over a feature's queue from its head. Includes entries for features that share pools with it. */

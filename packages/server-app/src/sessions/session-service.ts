@@ -155,19 +155,20 @@ export class SessionService {
    * Binds a session to the connection that asks for it. A resume never takes a seat (I6). `defersRefusal` is called if
    * the ledger refuses, and returns true if it has answered the client instead.
    */
-  async resume(link: ClientLink, message: ResumeMessage, defersRefusal: () => boolean): Promise<void> {
-    const { queue, inFlight, table, proposer, shares, storm } = this.#components;
+  resume(link: ClientLink, message: ResumeMessage, defersRefusal: () => boolean): Promise<void> {
+    return this.#components.queue.whileResuming(message.session, () => this.#resume(link, message, defersRefusal));
+  }
+
+  async #resume(link: ClientLink, message: ResumeMessage, defersRefusal: () => boolean): Promise<void> {
+    const { inFlight, table, proposer, shares, storm } = this.#components;
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
     this.#renewHold(link, session);
-    const features = this.#parts.ledger.queueOf(session).map((entry) => entry.feature);
-    for (const feature of features) queue.entering(feature);
     inFlight.began(session);
     const result = await proposer.propose(link, id, resumeCommand(message));
     inFlight.ended(session);
     // Another process may have the session now, even if it is not bound below.
     if (result?.reply.kind !== 'refused') table.forgetProcess(session);
-    for (const feature of features) queue.entered(feature);
     if (result === undefined || this.#withholds(link, id, result.reply)) return;
     if (result.reply.kind === 'refused' && defersRefusal()) return;
     if (result.reply.kind === 'resumed') {
@@ -222,8 +223,7 @@ export class SessionService {
   /** Called with the events of each command that this server has applied, in log order. */
   applied(events: readonly LedgerEvent[]): void {
     for (const event of events) this.#components.events.applied(event);
-    if (events.length > 0) this.#components.queue.serve();
-    else this.#components.queue.serveIfVersionRaised();
+    this.#components.queue.applied(events);
     this.#components.deadlines.applied();
     this.#components.receipts.renew();
   }
@@ -323,7 +323,7 @@ export class SessionService {
     link.beginSession();
     shares.bound(session, link.limitKey);
     releaseIfClosed(session);
-    queue.serve();
+    queue.bound(session);
   }
 
   #refuseHeartbeat(link: ClientLink, { session, epoch, number }: Message<'heartbeat'>): void {

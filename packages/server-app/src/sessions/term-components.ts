@@ -42,6 +42,7 @@ export interface SessionServiceParts
     | 'consensus'
     | 'propose'
     | 'isHalted'
+    | 'ruleChanges'
   > {
   readonly hooks: SessionHooks;
   readonly activeClock: ActiveClock;

@@ -75,6 +75,7 @@ export const limitTable = {
     sliceMsMax: [3, 'handling of client messages in one event-loop iteration', waits],
     longSliceMsMax: [10, 'the same for clients with a session, and once `storm.longSliceQueueMin` is reached', waits],
     inFlightMax: [1_024, 'requests in flight across all clients', waits],
+    assignmentsInFlightMax: [1_024, 'freed seats that are being assigned to queued checkouts', waits],
     withoutSessionInFlightMax: [4, 'requests in flight of a connection without a session', waits],
   },
   rates: {

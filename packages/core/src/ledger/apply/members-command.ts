@@ -98,7 +98,7 @@ export function recounting(state: LedgerState, isConcerned: (user: string) => bo
     return isUser(user) || (via !== undefined && isUser(via));
   };
   const taken = [...countedGrants(state), ...[...state.borrows.walk()].map(seatsOf)].filter(ofUsers);
-  const queued = [...state.queued].flatMap(({ checkouts }) => checkouts.filter(ofUsers));
+  const queued = [...state.queued].flatMap(({ checkouts }) => [...checkouts].filter(ofUsers));
   const lingering = [...state.lingers.walk()].filter((linger) => isUser(linger.user));
   for (const one of lingering) countLingering(state, one, -one.count);
   for (const one of taken) uncountGrant(state, one);

@@ -41,8 +41,10 @@ export function isAwaited(state: LedgerState, pool: Pool): boolean {
  */
 export function unkeptSeats(state: LedgerState, pool: Pool, claim: Requester | QueuedCheckout): number {
   let kept = 0;
-  for (const [part, seats] of pool.jointWaiting)
-    if (part.keepsFromMs <= state.timeMs && (!('serial' in claim) || isAhead(part, claim))) kept += seats;
+  for (const [part, seats] of pool.jointWaiting) {
+    const isKeeping = part.keepsFromMs <= state.timeMs && state.supposedServed?.has(part) !== true;
+    if (isKeeping && (!('serial' in claim) || isAhead(part, claim))) kept += seats;
+  }
   if (kept === 0) return Number.POSITIVE_INFINITY;
   return Math.max(roomIn(pool) - kept, ownReserved(state, pool, claim));
 }

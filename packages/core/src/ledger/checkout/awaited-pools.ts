@@ -24,6 +24,7 @@ export function awaitPools(state: LedgerState, entry: QueuedCheckout): void {
 
 /** Registers all entries again, after the license, its period or the policy has changed. O(pools + queue entries). */
 export function refreshAwaitedPools(state: LedgerState): void {
+  state.queueRevision++;
   for (const pool of state.licensed) {
     pool.awaitedBy.clear();
     pool.jointWaiting.clear();

@@ -18,8 +18,8 @@ import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
-import { positionOf, viewQueuedCheckout } from '../state/record-views.ts';
-import { compareQueued, type Feature, type QueuedCheckout, type Session } from '../state/records.ts';
+import { viewQueuedCheckout } from '../state/record-views.ts';
+import type { Feature, QueuedCheckout, Session } from '../state/records.ts';
 import { awaitPools } from './awaited-pools.ts';
 
 /** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */
@@ -103,7 +103,7 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   addLease(session, entry.leaseMs, entry.holdMs);
   feature.queued++;
   countQueued(state, entry);
-  insertInOrder(feature.queue.checkouts, entry);
+  feature.queue.checkouts.add(entry);
   state.queued.add(feature.queue);
   state.deadlines.add(entry);
   awaitSeats(state, entry);
@@ -131,19 +131,6 @@ export function awaitSeats(state: LedgerState, entry: QueuedCheckout): void {
   awaitOffers(entry, pools);
 }
 
-/** Inserts an entry at its place in the queue. Most entries go to the end; others cost O(queue length). */
-function insertInOrder(queue: QueuedCheckout[], entry: QueuedCheckout): void {
-  let low = 0;
-  let high = queue.length;
-  if (high > 0 && compareQueued(queue[high - 1]!, entry) < 0) low = high;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareQueued(queue[middle]!, entry) < 0) low = middle + 1;
-    else high = middle;
-  }
-  queue.splice(low, 0, entry);
-}
-
 /** How a queue entry ends without a grant. */
 export interface Leaving {
   readonly why: Extract<LedgerEvent, { kind: 'unqueued' }>['why'];
@@ -167,9 +154,7 @@ function endEntry(state: LedgerState, entry: QueuedCheckout, { why, denial, resu
   state.events.push(denial === undefined ? event : { ...event, denial });
 }
 
-/**
- * Takes an entry out of its queue. Finding it is O(log n); closing the gap moves at most a queue's length of pointers.
- */
+/** Takes an entry out of its queue. */
 export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): void {
   const { session, feature } = entry;
   state.delete(entry);
@@ -186,7 +171,7 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   }
   forgetOffers(entry, pools);
   forgetBooking(state, entry);
-  feature.queue.checkouts.splice(positionOf(entry) - 1, 1);
+  feature.queue.checkouts.delete(entry);
   uncountQueued(state, entry);
   feature.queued--;
   if (feature.queue.checkouts.length === 0) state.queued.delete(feature.queue);

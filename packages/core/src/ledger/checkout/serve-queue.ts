@@ -1,5 +1,5 @@
 import { drawsFor } from '../bookings/draws.ts';
-import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
+import { partsOf } from '../bookings/joint-bookings.ts';
 import type { AssignCommand } from '../commands/commands.ts';
 import { entryId, serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
@@ -7,97 +7,17 @@ import { openSourcesFor } from '../policy/access.ts';
 import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { isAllClosed, isClosed } from '../pools/closed-pools.ts';
-import { hasRoom } from '../pools/free-seats.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { positionOf, viewGrant } from '../state/record-views.ts';
-import {
-  compareQueued,
-  type Grant,
-  type Pool,
-  type Queue,
-  type QueuedCheckout,
-  type Source,
-} from '../state/records.ts';
+import { viewGrant } from '../state/record-views.ts';
+import { compareQueued, type Grant, type QueuedCheckout, type Source } from '../state/records.ts';
 import { takeGrant } from './grants.ts';
 import { dropQueuedCheckout } from './queue.ts';
-import { firstOffered, firstWithOffer, firstWithPart, firstWithSeats, isOwnReserved } from './seat-search.ts';
-
-/** A queue entry that can be served, and the pool that can serve it without skipping an earlier entry. */
-export interface Assignable {
-  readonly entry: QueuedCheckout;
-  readonly pool: Pool;
-}
-
-/**
- * The first entry of a queue whose session is bound and for which seats are free. An entry that needs more seats blocks
- * all later entries that could take them, so that a large request does not starve. Entries that need other pools pass
- * it. O(pools) if no seat is free, else O(entries skipped).
- */
-export function assignableIn(
-  state: LedgerState,
-  queue: Queue,
-  isBound: (session: string) => boolean,
-): Assignable | undefined {
-  if (!hasRoom(queue.pools)) return undefined;
-  // Pools that an earlier entry waits for. Later entries may take only their own reserved seats from them.
-  const kept = new Set<Pool>();
-  for (const entry of queue.checkouts) {
-    state.visits++;
-    if (state.isDue(entry.untilMs, entry.serial) || !isBound(entry.session.id)) continue;
-    if (isJoint(entry)) {
-      const pool = jointlyAssignable(state, entry, isBound);
-      if (pool !== undefined) return { entry, pool };
-      continue;
-    }
-    const sources = openSourcesFor(state, entry);
-    const unkept = sources.filter(({ pool }) => !kept.has(pool));
-    const part = unofferedSeats(state, unkept, entry) ?? reservedSeats(state, sources, entry);
-    if (part !== undefined) return { entry, pool: part.source.pool };
-    for (const { pool } of unkept) if (pool.awaitedBy.has(entry)) kept.add(pool);
-    if (!hasRoom(queue.pools.filter((pool) => !kept.has(pool) || hasUnusedReservation(state, pool)))) return undefined;
-  }
-  return undefined;
-}
-
-/** Seats that are reserved for the entry, so that no earlier entry waits for them. */
-function reservedSeats(state: LedgerState, sources: readonly Source[], entry: QueuedCheckout): Part | undefined {
-  for (const source of sources) {
-    const part = hasUnusedReservation(state, source.pool) ? unofferedSeats(state, [source], entry) : undefined;
-    if (part !== undefined && isOwnReserved(state, part, entry)) return part;
-  }
-  return undefined;
-}
-
-function hasUnusedReservation({ policy }: LedgerState, { featureName }: Pool): boolean {
-  return policy !== undefined && policy.of(featureName).reservations.kept > 0;
-}
-
-/**
- * The pool of a booking's first part, if all parts have seats and none would pass a checkout that waits for its pools.
- * Earlier bookings of several features are protected by the seats that they keep.
- */
-function jointlyAssignable(
-  state: LedgerState,
-  entry: QueuedCheckout,
-  isBound: (session: string) => boolean,
-): Pool | undefined {
-  if (entry.featuresToBook[0] !== entry.feature.name) return undefined;
-  const parts = partsOf(entry);
-  const pool = seatsForAll(state, parts)?.[0]?.source.pool;
-  const passes = (part: QueuedCheckout): boolean => {
-    const pools = openSourcesFor(state, part).map((source) => source.pool);
-    const isRival = (other: QueuedCheckout) =>
-      isBound(other.session.id) &&
-      openSourcesFor(state, other).some((one) => pools.includes(one.pool) && one.pool.awaitedBy.has(other));
-    return part.feature.queue.checkouts.slice(0, positionOf(part) - 1).some(isRival);
-  };
-  return pool === undefined || parts.some(passes) ? undefined : pool;
-}
+import { firstOffered, firstWithOffer, firstWithPart, firstWithSeats } from './seat-search.ts';
 
 /** Seats for all entries together; undefined if one has none. Changes nothing. */
-function seatsForAll(state: LedgerState, entries: readonly QueuedCheckout[], pool?: number): Part[] | undefined {
+export function seatsForAll(state: LedgerState, entries: readonly QueuedCheckout[], pool?: number): Part[] | undefined {
   const [entry, ...others] = entries;
   if (entry === undefined) return [];
   const part = seatsFor(state, entry, pool);
@@ -194,7 +114,8 @@ export function seatsFor(state: LedgerState, entry: QueuedCheckout, pool?: numbe
   return unofferedSeats(state, open, entry);
 }
 
-function unofferedSeats(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
+/** Free seats for the claim: its full count or, if it accepts fewer, as many as there are. */
+export function unofferedSeats(state: LedgerState, sources: readonly Source[], claim: Claim): Part | undefined {
   const source = firstWithSeats(state, sources, claim);
   return source === undefined ? firstWithPart(state, sources, claim) : { source, count: claim.count };
 }

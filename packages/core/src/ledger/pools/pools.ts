@@ -1,9 +1,18 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
+import { SortedList } from '../collections/sorted-list.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { CoveredFeature } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
-import type { Borrow, Feature, Grant, KnownEnd, Pool, Queue } from '../state/records.ts';
+import {
+  type Borrow,
+  compareQueued,
+  type Feature,
+  type Grant,
+  type KnownEnd,
+  type Pool,
+  type Queue,
+} from '../state/records.ts';
 import { exactNames } from '../state/seat-names.ts';
 import { newNames } from './named-users.ts';
 
@@ -95,7 +104,7 @@ export function featureOf(state: LedgerState, name: string): Feature {
 }
 
 export function newQueue(name: string): Queue {
-  return { name, checkouts: [], pools: [], mayHaveStranded: true };
+  return { name, checkouts: new SortedList(compareQueued), pools: [], mayHaveStranded: true };
 }
 
 /** Deletes a feature that is not licensed and has no queued checkouts. */

@@ -75,7 +75,7 @@ export function sessionsInTheWay(
     for (let seen = 0; grant !== undefined && seen < holdersSearchedMax; seen++, grant = grant.previous) note(grant);
   }
   for (const { feature } of shortage.isLimit ? shortage.items : [])
-    state.features.get(feature)?.queue.checkouts.slice(-holdersSearchedMax).forEach(note);
+    state.features.get(feature)?.queue.checkouts.last(holdersSearchedMax).forEach(note);
   return found;
 }
 

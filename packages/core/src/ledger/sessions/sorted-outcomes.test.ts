@@ -24,3 +24,12 @@ test('behaves like a map keyed by sequence number', () => {
     }),
   );
 });
+
+test('keeps its outcomes and their order when it becomes large', () => {
+  const outcomes = new SortedOutcomes();
+  const all = Array.from({ length: 600 }, (_, seq) => result(seq));
+  for (const outcome of all.toReversed()) outcomes.set(outcome);
+  outcomes.delete(0);
+  expect([outcomes.get(0), outcomes.get(1), outcomes.get(599)]).toEqual([undefined, all[1], all[599]]);
+  expect(outcomes.values()).toEqual(all.slice(1));
+});

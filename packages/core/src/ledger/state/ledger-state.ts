@@ -117,6 +117,10 @@ export class LedgerState extends LedgerGlobals {
   readonly features = new Map<string, Feature>();
   /** The queues that are not empty. */
   readonly queued = new Set<Queue>();
+  /** Raised whenever the order of queue entries, or the pools and rules that apply to them, may have changed. */
+  queueRevision = 0;
+  /** The entries whose seats a leader counts as taken while it looks for further assignments. Never set in a command. */
+  supposedServed: ReadonlySet<QueuedCheckout> | undefined;
   /** The licensed pools, in the license's order. */
   licensed: readonly Pool[] = [];
   leases: LeaseBounds = {

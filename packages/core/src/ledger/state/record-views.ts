@@ -4,7 +4,6 @@ import { identityOf, viewHolder } from './holder-identity.ts';
 import type { LeaseBounds } from './ledger-state.ts';
 import {
   type Borrow,
-  compareQueued,
   type Grant,
   type Linger,
   type NamedSeat,
@@ -12,19 +11,6 @@ import {
   type Session,
   seatsAsked,
 } from './records.ts';
-
-/** The position in the queue, from 1. O(log n). */
-export function positionOf(entry: QueuedCheckout): number {
-  const { checkouts: queue } = entry.feature.queue;
-  let low = 0;
-  let high = queue.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (compareQueued(queue[middle]!, entry) < 0) low = middle + 1;
-    else high = middle;
-  }
-  return low + 1;
-}
 
 export function viewGrant(grant: Grant): GrantView {
   const { session, pool, covered, endingReason: reason, endingNote: note = '' } = grant;
@@ -136,7 +122,7 @@ export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
     feature: entry.feature.name,
     count: entry.count,
     checkoutSeq: entry.checkoutSeq,
-    position: positionOf(entry),
+    position: entry.feature.queue.checkouts.indexOf(entry) + 1,
     untilMs: entry.untilMs,
     ...viewHolder(identityOf(entry)),
     ...(entry.featuresToBook.length > 1 && { isJoint: true }),

@@ -3,6 +3,7 @@ import type { Version } from '../../license/feature-versions.ts';
 import type { SharingField } from '../../license/sharing.ts';
 import type { Asker } from '../../policy/document.ts';
 import type { RecordTable } from '../collections/record-table.ts';
+import type { SortedList } from '../collections/sorted-list.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import type { HolderIdentity } from './holder-identity.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
@@ -31,7 +32,7 @@ export interface Queue {
   /** The name of the queue, which is the first of its features' names in sort order. */
   readonly name: string;
   /** The waiting checkouts, ordered by priority and then by arrival. */
-  readonly checkouts: QueuedCheckout[];
+  readonly checkouts: SortedList<QueuedCheckout>;
   /** All pools that can serve its features. */
   readonly pools: Pool[];
   /** A pool expired or shrank, so there may be checkouts that nothing can serve any more. */

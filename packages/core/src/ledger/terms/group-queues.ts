@@ -8,7 +8,7 @@ import { compareQueued, type Queue } from '../state/records.ts';
  * checkouts.
  */
 export function formQueues(state: LedgerState): void {
-  const waiting = [...state.queued].flatMap(({ checkouts: entries }) => entries).sort(compareQueued);
+  const waiting = [...state.queued].flatMap(({ checkouts }) => [...checkouts]).sort(compareQueued);
   const firstOf = firstNames(state);
   const queues = new Map<string, Queue>();
   for (const feature of state.features.values()) {
@@ -20,7 +20,7 @@ export function formQueues(state: LedgerState): void {
   for (const pool of state.licensed) state.features.get(pool.featureName)!.queue.pools.push(pool);
   state.queued.clear();
   for (const entry of waiting) {
-    entry.feature.queue.checkouts.push(entry);
+    entry.feature.queue.checkouts.add(entry);
     state.queued.add(entry.feature.queue);
   }
 }

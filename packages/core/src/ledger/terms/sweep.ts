@@ -36,7 +36,7 @@ export function isSweepLeft(state: LedgerState): boolean {
     if (pool.lingers > 0 && (pool.isRemoved || pool.isOver)) return true;
     if (pool.isOver && pool.firstGrant !== undefined) return true;
   }
-  return [...state.queued].some(({ checkouts: entries }) => entries.some((entry) => isStranded(state, entry)));
+  return [...state.queued].some(({ checkouts }) => [...checkouts].some((entry) => isStranded(state, entry)));
 }
 
 /** Ends the lingering seats of a pool at once, since no client holds them. Returns the remaining budget. */
@@ -73,7 +73,7 @@ function nextActive(pool: Pool) {
 
 function sweepQueue(state: LedgerState, queue: Queue, budget: number): number {
   if (!queue.mayHaveStranded) return budget;
-  const stranded = queue.checkouts.filter((entry) => isStranded(state, entry));
+  const stranded = [...queue.checkouts].filter((entry) => isStranded(state, entry));
   queue.mayHaveStranded = stranded.length > budget;
   for (const found of stranded.slice(0, budget)) {
     // The parts of a booking end together, with the denial of the first one that is stranded.

@@ -1,5 +1,5 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import type { DirectoryViews, HoldingViews, OpeningViews } from '@lic/core/internal';
+import type { DirectoryViews, HoldingViews, OpeningViews, QueueViews } from '@lic/core/internal';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
@@ -15,6 +15,7 @@ import type { ServerAddresses } from '../roster/server-addresses.ts';
 import type { Departures } from './departures.ts';
 import type { LogRules } from './log-rules.ts';
 import type { Propose } from './propose.ts';
+import type { RuleChanges } from './rule-changes.ts';
 import type { ServerFacts } from './server-facts.ts';
 import type { ServerStatus } from './server-status.ts';
 import type { TimeKeeper } from './time-keeper.ts';
@@ -43,7 +44,7 @@ export interface ServerContext {
   readonly adminHooks: AdminHooks;
   /** The key under which a client's address counts in the limits of one address. */
   readonly limitKeyOf: (address: string) => string;
-  readonly ledger: Ledger & DirectoryViews & HoldingViews & OpeningViews;
+  readonly ledger: Ledger & DirectoryViews & HoldingViews & OpeningViews & QueueViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;
   readonly serverAddresses: ServerAddresses;
@@ -72,4 +73,5 @@ export interface MemberContext extends ServerContext {
    * or this instance yields to a rival and the log has no `yield` command yet.
    */
   readonly isHalted: () => boolean;
+  readonly ruleChanges: Pick<RuleChanges, 'areInFlight'>;
 }

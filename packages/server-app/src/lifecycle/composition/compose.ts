@@ -64,9 +64,9 @@ export function composeServer(parts: ServerParts): ComposedServer {
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
   const { behaviour, activeClock, endingAges, localActions, receipts, usage, reports, demand } = server;
-  const { consensus, commits, gate, timeKeeper, propose } = composeConsensus(server, joined);
+  const { consensus, commits, gate, timeKeeper, propose, ruleChanges } = composeConsensus(server, joined);
   const isHalted = (): boolean => states.isHalted || rivals.isHalted;
-  const context: MemberContext = { consensus, propose, timeKeeper, isHalted, ...server.context };
+  const context: MemberContext = { consensus, propose, timeKeeper, isHalted, ruleChanges, ...server.context };
   const { options, self, clock } = context;
   const isAwaitingHolders = (): boolean => term.sessions?.returnEstimate.isAwaitingHolders === true;
   const cluster = composeMemberCluster(context, parts, isAwaitingHolders);

@@ -4,6 +4,7 @@ import type { MemberContext } from '../../cluster/replica/context.ts';
 import { hintOf, type LeaderView } from '../../cluster/replica/leader-view.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import { createPropose } from '../../cluster/replica/propose.ts';
+import { RuleChanges } from '../../cluster/replica/rule-changes.ts';
 import { TimeKeeper } from '../../cluster/replica/time-keeper.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
 import { timeLeaderChanges } from '../../observe/metrics/leader-change-timer.ts';
@@ -97,8 +98,9 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
   if (joined.isRestored) clock.acceptStart();
   const runningMs = (): number => activeClock.unfrozenMs();
   const timeKeeper = new TimeKeeper({ consensus: metered, gate, runningMs, ...server.context });
-  const propose = createPropose(metered, ledger, (kind) => timeKeeper.stamp(kind), gate);
-  return { consensus, commits, gate, timeKeeper, propose };
+  const ruleChanges = new RuleChanges();
+  const propose = ruleChanges.watch(createPropose(metered, ledger, (kind) => timeKeeper.stamp(kind), gate));
+  return { consensus, commits, gate, timeKeeper, propose, ruleChanges };
 }
 
 /** Passes the events of consensus on to the components. */

@@ -1,10 +1,19 @@
-import type { AssignableView, Ledger, LedgerResult, QueueView } from '@lic/core';
+import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { SessionTable } from '../table/session-table.ts';
-import { SeatAssigner, type SeatAssignerParts } from './seat-assigner.ts';
+import { SeatAssigner } from './seat-assigner.ts';
+
+function queuedFixture(): LedgerFixture {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
+  const holder = fixture.client('holder');
+  const grant = holder.take('compare');
+  for (const name of ['head', 'second']) fixture.client(name).checkout('compare', { waitMs: 600_000 });
+  holder.checkin(grant);
+  return fixture;
+}
 
 /**
  * A new term with a free seat, and a queue in which only the second session is bound. Returns when that one is served,
@@ -16,30 +25,29 @@ async function servedPastHead(overloadedMs: number, haltedMs = 0): Promise<numbe
   const beganMs = runtime.monotonic();
   const sinceMs = (): number => runtime.monotonic() - beganMs;
   let servedMs = Number.NaN;
-  const ledger: SeatAssignerParts['ledger'] = {
-    summary: () => ({ queued: 2 }) as ReturnType<Ledger['summary']>,
-    queueNameOf: (feature) => feature,
-    queue: () => [].values(),
-    queueHeads: () => [{ id: 'q1', session: 'head', feature: 'compare' } as QueueView],
-    assignable: () =>
-      Number.isNaN(servedMs) ? [{ id: 'q2', session: 'second', feature: 'compare' } as AssignableView] : [],
-  };
+  const fixture = queuedFixture();
+  const { ledger } = fixture;
+  const second = fixture.client('second').session;
   const table = new SessionTable({ userOf: () => undefined });
-  table.bind('second', { isOpen: true } as ClientLink, 1);
+  table.bind(second, { isOpen: true } as ClientLink, 1);
   const assigner = new SeatAssigner({
     runtime,
     logger: silentLogger,
     ledger,
     table,
+    clock: { stampMs: () => ledger.summary().licenseTimeMs },
+    ruleChanges: { areInFlight: false },
     signerGuard: { admits: () => true },
     isHalted: () => sinceMs() < haltedMs,
     isOverloaded: () => sinceMs() < overloadedMs,
-    propose: async () => {
+    propose: async (command) => {
       servedMs = sinceMs();
-      return {} as LedgerResult;
+      const result = fixture.run(command);
+      queueMicrotask(() => assigner.applied(result.events));
+      return result;
     },
   });
-  assigner.serve();
+  assigner.bound(second);
   await world.run({ forMs: 120_000 });
   assigner.stop();
   return servedMs;

@@ -1,4 +1,5 @@
-import type { AssignableView, Ledger } from '@lic/core';
+import type { AssignableView, Ledger, LedgerEvent } from '@lic/core';
+import type { AssignmentPlanner, Presence, QueueViews } from '@lic/core/internal';
 import { errorCode, type Timer } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { SignerGuard } from '../../cluster/license/signer-guard.ts';
@@ -7,8 +8,9 @@ import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { SessionTable } from '../table/session-table.ts';
 
 export interface SeatAssignerParts
-  extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'isHalted' | 'isOverloaded'> {
-  readonly ledger: Pick<Ledger, 'assignable' | 'queue' | 'queueHeads' | 'queueNameOf' | 'summary'>;
+  extends Pick<MemberContext, 'runtime' | 'logger' | 'propose' | 'isHalted' | 'isOverloaded' | 'ruleChanges'> {
+  readonly ledger: Pick<Ledger, 'queueNameOf' | 'summary'> & QueueViews;
+  readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
   readonly signerGuard: Pick<SignerGuard, 'admits'>;
   readonly table: SessionTable;
 }
@@ -20,28 +22,43 @@ export interface SeatAssignerParts
 const headResumeMs = 1_000;
 const retryMs = 100;
 
+/** The resumes of a session that are in flight. */
+interface Resumes {
+  count: number;
+  /** The entries whose seats are kept until the resumes are over, since only then is the session's epoch known. */
+  readonly deferred: string[];
+}
+
+/** The assignments of a session that are in flight. */
+interface Assignments {
+  readonly count: number;
+  /** The session's connection when the newest was proposed. Assignments for an earlier one are rejected. */
+  readonly link: ClientLink | undefined;
+}
+
 /**
- * Assigns freed seats to queued checkouts, with one command each. The ledger checks again whether the checkout can be
- * granted.
+ * Assigns freed seats to queued checkouts, with one command each, and without waiting for earlier ones to commit. The
+ * ledger checks again whether the checkout can be granted.
  */
 export class SeatAssigner {
   readonly #parts: SeatAssignerParts;
-  /** The assignments in flight by queue entry, each with the connection that its session had when it was proposed. */
-  readonly #assigning = new Map<string, { readonly session: string; readonly link: ClientLink | undefined }>();
-  /**
-   * For each feature, the number of commands in flight that may add a servable entry to its queue: checkouts that may
-   * wait, and resumes of waiting sessions. A later checkout must not overtake them.
-   */
+  readonly #planner: AssignmentPlanner;
+  /** By session. */
+  readonly #assigning = new Map<string, Assignments>();
+  /** By session. */
+  readonly #resuming = new Map<string, Resumes>();
+  /** For each feature, the number of checkouts in flight that may wait. A later checkout must not overtake them. */
   readonly #entering = new Map<string, number>();
+  /** The number of assignments that are in flight, or wait for their retry. */
+  #unfinished = 0;
   #timer: Timer | undefined;
   #haltedTimer: Timer | undefined;
   #isHeadAwaited = true;
   #isStopped = false;
-  #ledgerVersion: number;
 
   constructor(parts: SeatAssignerParts) {
     this.#parts = parts;
-    this.#ledgerVersion = parts.ledger.summary().ledgerVersion;
+    this.#planner = parts.ledger.planAssignments((session) => this.#presenceOf(session));
     this.#awaitHead(limits.storm.graceMsMax);
   }
 
@@ -53,7 +70,7 @@ export class SeatAssigner {
     const check = (): void => {
       this.#isHeadAwaited = leftMs > headResumeMs && this.#parts.isOverloaded();
       if (this.#isHeadAwaited) this.#awaitHead(leftMs - headResumeMs);
-      else this.serve();
+      else this.#serve();
     };
     this.#timer = this.#parts.runtime.setTimer(headResumeMs, check, { keepAlive: false });
   }
@@ -64,98 +81,126 @@ export class SeatAssigner {
     this.#haltedTimer?.cancel();
   }
 
-  /** Called before a command is proposed that may add a servable checkout to the queue of this feature. */
-  entering(feature: string): void {
+  /** Calls `propose` for a checkout that may join the queue of this feature. */
+  whileEntering<Result>(feature: string, propose: () => Promise<Result>): Promise<Result> {
     this.#entering.set(feature, (this.#entering.get(feature) ?? 0) + 1);
+    return propose().finally(() => {
+      const left = (this.#entering.get(feature) ?? 0) - 1;
+      if (left > 0) this.#entering.set(feature, left);
+      else this.#entering.delete(feature);
+    });
   }
 
-  /** Called when the outcome of a command that {@link SeatAssigner.entering} has announced is known. */
-  entered(feature: string): void {
-    const left = (this.#entering.get(feature) ?? 0) - 1;
-    if (left > 0) this.#entering.set(feature, left);
-    else this.#entering.delete(feature);
+  /** Calls `resume`, which may bind the session. Its entries are not overtaken meanwhile. */
+  async whileResuming(session: string, resume: () => Promise<void>): Promise<void> {
+    const resumes = this.#resuming.get(session) ?? { count: 0, deferred: [] };
+    resumes.count++;
+    this.#resuming.set(session, resumes);
+    this.#planner.returned(session);
+    try {
+      await resume();
+    } finally {
+      resumes.count--;
+      if (resumes.count === 0) this.#resuming.delete(session);
+      for (const entry of resumes.deferred.splice(0)) this.#planner.release(entry);
+      this.#serve();
+    }
+  }
+
+  /** Called when a session was bound. */
+  bound(session: string): void {
+    this.#planner.returned(session);
+    this.#serve();
+  }
+
+  /** Called with the events of each command. One without events may free seats too, such as a raise of the version. */
+  applied(events: readonly LedgerEvent[]): void {
+    for (const event of events) {
+      if (event.kind === 'unqueued') this.#planner.release(event.entry.id);
+      else if (event.kind === 'granted' && event.place !== undefined) this.#planner.release(event.place);
+    }
+    this.#serve();
   }
 
   /** Whether a new checkout may overtake the queue of the feature, because no queued checkout can be served now. */
   mayPass(feature: string): boolean {
-    const { ledger, table } = this.#parts;
-    if (this.#isHeadAwaited || ledger.summary().queued === 0) return false;
+    const { ledger } = this.#parts;
+    if (this.#isHeadAwaited || ledger.summary().queued === 0 || this.#planner.hasWaiters(feature)) return false;
     // Features that share pools have one queue.
     const name = ledger.queueNameOf(feature);
     for (const other of this.#entering.keys()) if (ledger.queueNameOf(other) === name) return false;
-    for (const entry of ledger.queue(feature)) if (table.isBound(entry.session)) return false;
     return true;
-  }
-
-  /**
-   * Assigns free seats. Called when a seat may have become free, when a session was bound, and when a checkout was
-   * queued.
-   */
-  serve(): void {
-    const { ledger } = this.#parts;
-    if (this.#isStopped || ledger.summary().queued === 0) return;
-    if (this.#parts.isHalted()) {
-      this.#haltedTimer ??= this.#parts.runtime.setTimer(
-        headResumeMs,
-        () => {
-          this.#haltedTimer = undefined;
-          this.serve();
-        },
-        { keepAlive: false },
-      );
-      return;
-    }
-    const leading = this.#isHeadAwaited ? this.#entriesBeforeAbsent() : undefined;
-    for (const entry of ledger.assignable((session) => this.#mayServe(session))) {
-      if (this.#assigning.has(entry.id) || leading?.has(entry.id) === false) continue;
-      this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.table.bindingOf(entry.session)?.link });
-      void this.#assign(entry);
-    }
-  }
-
-  /** A raise of the ledger version has no event, but the new rules may have a seat for a queued checkout. */
-  serveIfVersionRaised(): void {
-    const { ledgerVersion } = this.#parts.ledger.summary();
-    if (ledgerVersion === this.#ledgerVersion) return;
-    this.#ledgerVersion = ledgerVersion;
-    this.serve();
   }
 
   /** The connection for which a seat is being assigned to this session. It may have ended meanwhile. */
   linkBeingServed(session: string): ClientLink | undefined {
-    return [...this.#assigning.values()].find((one) => one.session === session)?.link;
+    return this.#assigning.get(session)?.link;
   }
 
-  #mayServe(session: string): boolean {
+  #serve(): void {
+    const { ledger, isHalted } = this.#parts;
+    if (this.#isStopped || ledger.summary().queued === 0) return;
+    if (isHalted()) {
+      this.#serveAfterHalt();
+      return;
+    }
+    const countMax = limits.messages.assignmentsInFlightMax - this.#unfinished;
+    const entries = this.#planner.next({ countMax, areTermsChanging: this.#areTermsChanging() });
+    for (const entry of entries) {
+      const resumes = this.#resuming.get(entry.session);
+      if (resumes === undefined) void this.#assign(entry);
+      else resumes.deferred.push(entry.id);
+    }
+  }
+
+  #areTermsChanging(): boolean {
+    const { ruleChanges, clock } = this.#parts;
+    return ruleChanges.areInFlight || this.#planner.isPoolChangeNear(clock.stampMs());
+  }
+
+  #serveAfterHalt(): void {
+    const check = (): void => {
+      this.#haltedTimer = undefined;
+      this.#serve();
+    };
+    this.#haltedTimer ??= this.#parts.runtime.setTimer(headResumeMs, check, { keepAlive: false });
+  }
+
+  #presenceOf(session: string): Presence {
     const binding = this.#parts.table.bindingOf(session);
-    return binding !== undefined && this.#parts.signerGuard.admits(binding.link);
+    if (binding !== undefined && this.#parts.signerGuard.admits(binding.link)) return 'present';
+    if (this.#isHeadAwaited) return 'awaited';
+    return this.#resuming.has(session) ? 'present' : 'absent';
   }
 
-  /** The ids of each queue's entries up to the first unbound one, which becomes the head once they are served. */
-  #entriesBeforeAbsent(): Set<string> {
-    const { ledger, table } = this.#parts;
-    const ids = new Set<string>();
-    for (const head of ledger.queueHeads())
-      for (const { id, session } of ledger.queue(head.feature)) {
-        if (!table.isBound(session)) break;
-        ids.add(id);
-      }
-    return ids;
-  }
-
+  /** If the command can't be proposed, its seats are kept for the entry until the next attempt. */
   async #assign(entry: AssignableView): Promise<void> {
     const { propose, table, logger, runtime } = this.#parts;
+    const binding = table.bindingOf(entry.session);
+    const epoch = binding?.epoch ?? 0;
+    const from = entry.pool === undefined ? {} : { pool: entry.pool };
+    const finish = (): void => {
+      this.#unfinished--;
+      this.#planner.release(entry.id);
+      this.#serve();
+    };
+    this.#unfinished++;
+    this.#countAssignment(entry.session, 1, binding?.link);
     try {
-      const epoch = table.bindingOf(entry.session)?.epoch ?? 0;
-      const from = entry.pool === undefined ? {} : { pool: entry.pool };
       await propose({ kind: 'assign', entry: entry.id, epoch, ...from });
     } catch (error) {
       logger.debug('a freed seat could not be assigned', { entry: entry.id, code: errorCode(error) });
-      runtime.setTimer(retryMs, () => this.serve(), { keepAlive: false });
+      runtime.setTimer(retryMs, finish, { keepAlive: false });
       return;
     } finally {
-      this.#assigning.delete(entry.id);
+      this.#countAssignment(entry.session, -1, this.linkBeingServed(entry.session));
     }
-    this.serve();
+    finish();
+  }
+
+  #countAssignment(session: string, change: 1 | -1, link: ClientLink | undefined): void {
+    const count = (this.#assigning.get(session)?.count ?? 0) + change;
+    if (count === 0) this.#assigning.delete(session);
+    else this.#assigning.set(session, { count, link });
   }
 }

@@ -152,7 +152,6 @@ export class RequestProposer {
     }
     const command = checkoutCommand(message, context, waitMs);
     if (waitMs === 0) return this.propose(link, message.id, command);
-    queue.entering(feature);
-    return this.propose(link, message.id, command).finally(() => queue.entered(feature));
+    return queue.whileEntering(feature, () => this.propose(link, message.id, command));
   }
 }

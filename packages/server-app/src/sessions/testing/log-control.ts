@@ -23,7 +23,8 @@ export class LogControl {
     const waiting: (() => void)[] = [];
     this.#held.set(step, waiting);
     return () => {
-      this.holdNoMore(step);
+      // A later hold of the same step stays.
+      if (this.#held.get(step) === waiting) this.holdNoMore(step);
       for (const resume of waiting.splice(0)) resume();
     };
   }

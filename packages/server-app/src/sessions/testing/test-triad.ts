@@ -163,6 +163,14 @@ export class TestTriad {
     await this.admin({ verb: 'reload', license: this.licenseFile });
   }
 
+  /** Asks for another license, without waiting for the answer. */
+  async sendReload(license: LicenseOptions): Promise<void> {
+    this.licenseFile = await licenseText({ ...this.#options, id: 'license-2', ...license });
+    const link = await this.connect({ host: 'admin' });
+    const request = { verb: 'reload', license: this.licenseFile } as const;
+    link.send(await link.signed({ t: 'admin', id: link.nextId(), request }, adminToken));
+  }
+
   /** Ends the leader's term immediately. Its connections stay open, and a single server then wins the next term. */
   endTerm(): void {
     const { engine } = this.leader;

@@ -190,9 +190,9 @@ export const ledgerBugs: readonly PlantedBug[] = [
     focus: { faults: [], actions: [], plan: { waitMsMax: 10_000 } },
     patches: [
       {
-        file: `${ledger}/checkout/serve-queue.ts`,
-        find: '  if (!hasRoom(queue.pools)) return undefined;\n',
-        replace: '',
+        file: `${ledger}/assignment/assignment-search.ts`,
+        find: 'return hasRoom(queue.pools.filter(',
+        replace: 'return Boolean(queue.pools.filter(',
       },
       {
         file: `${ledger}/checkout/serve-queue.ts`,

@@ -146,18 +146,13 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/queue/seat-assigner.ts`,
-        find: 'ledger.assignable((session) => this.#mayServe(session))',
-        replace: 'ledger.assignable(() => true)',
+        find: "return this.#resuming.has(session) ? 'present' : 'absent';",
+        replace: "return 'present';",
       },
       {
         file: `${sessions}/queue/seat-assigner.ts`,
-        find: 'const { propose, table, logger, runtime } = this.#parts;',
-        replace: 'const { propose, ledger, logger, runtime } = this.#parts;',
-      },
-      {
-        file: `${sessions}/queue/seat-assigner.ts`,
-        find: 'const epoch = table.bindingOf(entry.session)?.epoch ?? 0;',
-        replace: 'const epoch = ledger.session(entry.session)?.epoch ?? 0;',
+        find: 'const epoch = binding?.epoch ?? 0;',
+        replace: 'const epoch = this.#parts.ledger.session(entry.session)?.epoch ?? 0;',
       },
     ],
   },
