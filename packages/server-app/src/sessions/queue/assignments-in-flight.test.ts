@@ -53,7 +53,7 @@ describe('freed seats', { tags: 'slow' }, () => {
   it('are kept for an entry whose assignment could not be proposed', async () => {
     const { triad, ann, grant, seats } = await queued([{ count: 2 }, { count: 3, countMin: 1 }, {}]);
     const stopFailing = triad.log.fail('assign');
-    await ann.checkin(grant);
+    await ann.checkin({ id: grant });
     stopFailing();
     expect(await (await triad.client('new')).checkout()).toMatchObject({ denial: { code: 'NO_SEATS' } });
     expect(await seats()).toEqual([0, 0, 0]);
@@ -75,10 +75,15 @@ describe('freed seats', { tags: 'slow' }, () => {
 
   it('do not go to a small entry past a large one if a reload in flight takes some away', async () => {
     const { triad, seats, freeSeats } = await queued([{ count: 2 }, {}]);
-    const commit = await freeSeats(async () => {
-      await triad.sendReload({ features: [{ name: 'cad', count: 2 }] });
-      await triad.until(() => triad.log.proposals('install').length > 0);
-    });
+    const commitAudit = triad.log.hold();
+    await triad.sendReload({ features: [{ name: 'cad', count: 2 }] });
+    await triad.pass();
+    // The reload is preceded by its audit record.
+    const commitReload = triad.log.hold();
+    commitAudit();
+    await triad.until(() => triad.log.proposals('install').length > 0);
+    const commit = await freeSeats();
+    commitReload();
     commit();
     expect(await seats()).toEqual([0, 0]);
   });
