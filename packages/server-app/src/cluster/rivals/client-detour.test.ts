@@ -54,6 +54,7 @@ function setUp(instance: Instance, client: Partial<ClientLink> = {}) {
     options: { settings },
     ledger: { ...ledger, summary: () => ({ ...ledger.summary(), isYielding }) },
     status: {
+      hasHolderFields: false,
       view: () => ({ state: 'in-control', term: 2, leader: 'ash', trouble: null }),
       leaderHint: (id = 'ash') => hintOf({ id: String(id), name: String(id), rank: 1, addresses: [] }),
     },
