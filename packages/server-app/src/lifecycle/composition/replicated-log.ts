@@ -31,10 +31,11 @@ export function composeStateMachine({ behaviour, context, usage, server }: Layer
     for (const hash of ledger.formerLicenseHashes?.() ?? []) license.logged(hash);
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
-  let hasHolderFields = false;
+  let knownVersion = 0;
   const followLedgerVersion = (): void => {
-    if (hasHolderFields === status.hasHolderFields) return;
-    hasHolderFields = status.hasHolderFields;
+    const { ledgerVersion } = ledger.summary();
+    if (ledgerVersion === knownVersion) return;
+    knownVersion = ledgerVersion;
     status.changed();
   };
   return createLedgerStateMachine(ledger, logger, {
