@@ -70,6 +70,7 @@ export {
   actionFieldsVersion,
   administratorsVersion,
   bookingsVersion,
+  changedSettingsVersion,
   directoryVersion,
   foldedNamesVersion,
   frozenWaitVersion,
@@ -93,12 +94,12 @@ export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/c
 export type { ClockStep, TimeResetPreview, TimeStepsView } from './ledger/contract/time-views.ts';
 export type { DirectoryGroupView, RivalServer, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export { createLedger } from './ledger/create-ledger.ts';
-export type { DirectoryViews } from './ledger/ledger.ts';
+export type { DirectoryViews, SettingsViews } from './ledger/ledger.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
 export { policyUnder } from './ledger/state/indexed-policy.ts';
-export { holdOf } from './ledger/terms/lease-bounds.ts';
+export { coveringSettings, holdOf } from './ledger/terms/lease-bounds.ts';
 export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
 export type { ResetRequest } from './ledger/terms/reset-plan.ts';
 export { supersededText } from './ledger/terms/superseded-licenses.ts';

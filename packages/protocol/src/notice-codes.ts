@@ -451,6 +451,14 @@ export const noticeCodes = {
     advice:
       'To make the upgrade final, remove `holdUpgrade` from each server that has it, and run `lic serve --reread -c CONFIG` there.',
   },
+  SETTING_PENDING: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      "A server's configuration has another `lease`, `drift`, `margin`, `borrowMargin` or `allowShortLeases` than the log. The new value takes effect once all servers respond and have it, and no upgrade is on hold.",
+    advice:
+      'Set the key to the same value on all servers, or remove it to keep the active value. Then have each server reread its configuration.',
+  },
   ALERTS_FAILING: {
     severity: 'warning',
     isPublic: true,

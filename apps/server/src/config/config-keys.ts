@@ -180,33 +180,45 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
           'Timing of the consensus engine. `lan` has a heartbeat round every 100 ms and an election timeout of 500–1000 ms. `wan` has 400 ms and 1–4 s. An unresponsive leader is replaced after the minimum timeout. ' +
           'For custom timing, specify `{round, electionTimeoutMin, electionTimeoutMax}`, where 2 × round ≤ min < max.',
       }),
+      // These five keys have no default in the schema, because a file without one must not reset the log's value.
       lease: durationSchema(leaseMsMax)
-        .prefault(`${defaultSettings.leaseMs / 1_000}s`)
-        .describe(
-          'The lease duration for features whose license specifies none. At most `24h`. A value below `10s` is treated as `10s`.',
-        ),
+        .optional()
+        .meta({
+          default: `\`${defaultSettings.leaseMs / 1_000}s\``,
+          description:
+            'The lease duration for features whose license specifies none. At most `24h`. A value below `10s` is treated as `10s`. [A change](#changing-the-lease) takes effect once all servers have it.',
+        }),
       drift: z
         .number()
         .min(0)
         .max(0.5)
-        .default(defaultSettings.drift)
-        .describe(
-          'How far two [clocks](#clocks) may drift apart, as a fraction from 0 to 0.5. A client that stops responding loses its seat after lease × (1 + drift) + margin.',
-        ),
+        .optional()
+        .meta({
+          default: `\`${defaultSettings.drift}\``,
+          description:
+            'How far two [clocks](#clocks) may drift apart, as a fraction from 0 to 0.5. A client that stops responding loses its seat after lease × (1 + drift) + margin.',
+        }),
       margin: durationSchema(leaseMsMax)
-        .prefault(`${defaultSettings.marginMs / 1_000}s`)
-        .describe('The safety margin added to the lease before a seat is reclaimed. See `drift`.'),
+        .optional()
+        .meta({
+          default: `\`${defaultSettings.marginMs / 1_000}s\``,
+          description: 'The safety margin added to the lease before a seat is reclaimed. See `drift`.',
+        }),
       borrowMargin: durationSchema(leaseMsMax)
-        .prefault(`${ledgerLimits.borrowMarginMs / 60_000}m`)
-        .describe(
-          "How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This margin allows for a slow clock on the borrower's machine.",
-        ),
+        .optional()
+        .meta({
+          default: `\`${ledgerLimits.borrowMarginMs / 60_000}m\``,
+          description:
+            "How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays reserved after the borrowing period ends. At most `24h`. This margin allows for a slow clock on the borrower's machine.",
+        }),
       allowShortLeases: z
         .boolean()
-        .default(defaultSettings.allowShortLeases)
-        .describe(
-          'Whether to allow leases shorter than 10 s. For testing only. If enabled, the server logs a warning at startup.',
-        ),
+        .optional()
+        .meta({
+          default: `\`${defaultSettings.allowShortLeases}\``,
+          description:
+            'Whether to allow leases shorter than 10 s. For testing only. If enabled, the server logs a warning at startup.',
+        }),
       failback: z
         .enum(['auto', 'sticky'])
         .default('auto')

@@ -1,8 +1,18 @@
 import type { LedgerSettings } from '@lic/core';
+import { defaultSettings, ledgerLimits } from '@lic/core/internal';
 import type { ServerConfig } from './server-config.ts';
 
-/** The settings that a triad's first log entry takes from the configuration. */
-export function ledgerSettingsOf(config: ServerConfig): LedgerSettings {
+/** The settings of a new triad whose configuration sets none. */
+export const initialSettings: LedgerSettings = { ...defaultSettings, borrowMarginMs: ledgerLimits.borrowMarginMs };
+
+/** The replicated settings that the configuration sets. A key that it lacks leaves the log's value as it is. */
+export function wantedSettingsOf(config: ServerConfig): Partial<LedgerSettings> {
   const { lease, drift, margin, borrowMargin, allowShortLeases } = config;
-  return { leaseMs: lease, drift, marginMs: margin, borrowMarginMs: borrowMargin, allowShortLeases };
+  return {
+    ...(lease !== undefined && { leaseMs: lease }),
+    ...(drift !== undefined && { drift }),
+    ...(margin !== undefined && { marginMs: margin }),
+    ...(borrowMargin !== undefined && { borrowMarginMs: borrowMargin }),
+    ...(allowShortLeases !== undefined && { allowShortLeases }),
+  };
 }

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
-import { ledgerLimits } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
+import { wantedSettingsOf } from './ledger-settings.ts';
 import { parseServerConfig, readServerConfig } from './server-config.ts';
 
 const least = {
@@ -17,14 +17,16 @@ it('fills in defaults', () => {
   expect(parsed({})).toMatchObject({
     consensus: { kind: 'raft' },
     profile: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },
-    lease: 60_000,
-    drift: 0.2,
-    margin: 1_000,
-    borrowMargin: ledgerLimits.borrowMarginMs,
-    allowShortLeases: false,
     failback: 'auto',
     logLevel: 'info',
   });
+});
+
+it('wants only the replicated settings that the file sets', () => {
+  expect(wantedSettingsOf(parsed({}))).toStrictEqual({});
+  expect(
+    wantedSettingsOf(parsed({ lease: '60s', drift: 0, margin: '2s', borrowMargin: '1m', allowShortLeases: false })),
+  ).toEqual({ leaseMs: 60_000, drift: 0, marginMs: 2_000, borrowMarginMs: 60_000, allowShortLeases: false });
 });
 
 it.each([

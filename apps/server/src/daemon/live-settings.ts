@@ -1,4 +1,5 @@
 import { hostname } from 'node:os';
+import type { LedgerSettings } from '@lic/core';
 import { parseAddressRanges } from '@lic/core/internal';
 import type { TransportFactory } from '@lic/interfaces';
 import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-app';
@@ -8,6 +9,7 @@ import { ws } from '@lic/transport-ws';
 import { hasHostAndPort, hostIn } from '../config/address.ts';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
+import { wantedSettingsOf } from '../config/ledger-settings.ts';
 import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
@@ -19,7 +21,7 @@ import { readSignIn } from './read-sign-in.ts';
 
 /**
  * Settings that a running server rereads on request: the admin token, its certificate, the web pages that may connect,
- * its alerts, its directory, sign-in, and whether it holds upgrades.
+ * its alerts, its directory, sign-in, the replicated settings that it wants, and whether it holds upgrades.
  */
 export class LiveSettings {
   readonly transports: readonly TransportFactory[];
@@ -33,6 +35,7 @@ export class LiveSettings {
   diskFreeMiB: number;
   signIn: SignInOptions | undefined;
   holdUpgrade: boolean;
+  wantedSettings: Partial<LedgerSettings>;
 
   private constructor(
     config: ServerConfig,
@@ -45,6 +48,7 @@ export class LiveSettings {
     this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
     this.holdUpgrade = config.holdUpgrade;
+    this.wantedSettings = wantedSettingsOf(config);
     this.signIn = signIn;
     this.#tls = new RenewableTls(tls);
     const trustedProxies = config.trustedProxies && parseAddressRanges(config.trustedProxies);
@@ -75,6 +79,7 @@ export class LiveSettings {
     this.directory = directory;
     this.diskFreeMiB = config.alerts.diskFreeMiB;
     this.holdUpgrade = config.holdUpgrade;
+    this.wantedSettings = wantedSettingsOf(config);
   }
 }
 

@@ -7,7 +7,7 @@ import { runtime } from '@lic/runtime';
 import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
 import { recordedReplacementPath, usageDirectory } from '../config/data-paths.ts';
-import { ledgerSettingsOf } from '../config/ledger-settings.ts';
+import { initialSettings } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { firstConfigPath } from '../config/site-members.ts';
 import { readOwnFile } from '../files/read-own-file.ts';
@@ -180,7 +180,10 @@ export async function composeServer(
     },
     areNamesPublic: config.public === 'names',
     timing: config.profile,
-    settings: ledgerSettingsOf(config),
+    settings: initialSettings,
+    get wantedSettings() {
+      return live.wantedSettings;
+    },
     failback: config.failback,
     ...(config.failbackAfter === undefined ? {} : { failbackAfterMs: config.failbackAfter }),
     clientLimits: limitsOf(config),

@@ -147,10 +147,10 @@ it('a server rereads its configuration and replaces its token on request', { tim
   const [config, token] = [inTriad('primary', 'config.yaml'), inTriad('primary', 'data', 'admin.token')];
   const [configBefore, tokenBefore] = [await readFile(config), await readFile(token, 'utf8')];
   await rm(token);
-  await appendFile(config, 'lease: 90s\n');
+  await appendFile(config, 'snapshotEntries: 90\n');
   expect(await lic('serve', '--reread', '-c', windowsPath(config))).toEqual({
     code: 0,
-    output: 'The server reloaded its configuration.\nThese changes require a restart: lease\n',
+    output: 'The server reloaded its configuration.\nThese changes require a restart: snapshotEntries\n',
   });
   expect(await readFile(token, 'utf8')).not.toBe(tokenBefore);
   await writeFile(config, configBefore);

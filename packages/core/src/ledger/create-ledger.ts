@@ -6,6 +6,7 @@ import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { mayTakeLong } from './apply/long-commands.ts';
 import { preparePolicy } from './apply/policy-command.ts';
+import { canRetireSettings } from './apply/settings-commands.ts';
 import { AssignmentPlanner, type QueueViews } from './assignment/assignment-planner.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
@@ -18,7 +19,7 @@ import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { GrantView, NamedSeatView, PoolView } from './contract/views.ts';
-import type { DirectoryViews, Ledger } from './ledger.ts';
+import type { DirectoryViews, Ledger, SettingsViews } from './ledger.ts';
 import { consumerOf } from './meters/consume-request.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
@@ -98,7 +99,7 @@ interface Prepared {
 /** Creates an empty ledger. The first command initializes it. */
 export function createLedger(
   options: LedgerOptions,
-): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews {
+): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews & SettingsViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -252,6 +253,8 @@ export function createLedger(
     shortestHoldMs: () => state.leases.shortestHoldMs,
     longestHoldMs: () => state.leases.longestHoldMs,
     longestLeaseMs: () => state.leases.longestLeaseMs,
+    earlierSettings: () => state.earlierSettings?.longest,
+    canRetireSettings: () => canRetireSettings(state),
     leaseExtensionMs: () => state.leaseExtensionMs,
     endingHoldMs: ({ holdMs }) => holdMs + state.leases.extraHoldMs,
   };

@@ -180,6 +180,14 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   endingHoldMs(grant: Pick<GrantView, 'holdMs'>): number;
 }
 
+/** The ledger's views of the settings that were replaced. */
+export interface SettingsViews {
+  /** Settings whose holds cover those of all replaced settings. Undefined once those are retired. */
+  earlierSettings(): LedgerSettings | undefined;
+  /** Whether `retireSettings` would have an effect. O(grants + queue entries) while there are earlier settings. */
+  canRetireSettings(): boolean;
+}
+
 /** The ledger's views of the groups that come from a directory. */
 export interface DirectoryViews {
   /** Each group of the policy in force that names a directory group, with that name. */

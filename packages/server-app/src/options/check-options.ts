@@ -34,6 +34,16 @@ const notNegative = z.number().min(0);
 const transportExpected = 'expected the result of a call such as tcp()';
 const storeExpected = 'expected the result of a call such as fileLogStore({ directory })';
 
+const someSettings = z
+  .object({
+    leaseMs: positive,
+    drift: notNegative.lt(1),
+    marginMs: notNegative,
+    borrowMarginMs: notNegative,
+    allowShortLeases: z.boolean(),
+  })
+  .partial();
+
 const requiredOptions = {
   transports: z.array(z.custom(isFunction, transportExpected), 'expected a list such as [tcp()]'),
   consensus: z.custom(
@@ -62,15 +72,8 @@ const otherOptions = {
       ({ roundMs, electionTimeoutMinMs: minMs, electionTimeoutMaxMs: maxMs }) => roundMs <= minMs && minMs <= maxMs,
       'expected roundMs ≤ electionTimeoutMinMs ≤ electionTimeoutMaxMs',
     ),
-  settings: z
-    .object({
-      leaseMs: positive,
-      drift: notNegative.lt(1),
-      marginMs: notNegative,
-      borrowMarginMs: notNegative,
-      allowShortLeases: z.boolean(),
-    })
-    .partial(),
+  settings: someSettings,
+  wantedSettings: someSettings,
   hostLocks: withMethods('acquire', 'close'),
   incidents: withMethods('pending', 'onRecorded'),
   servers: z.array(z.object({ name: z.string(), addresses: texts })),
@@ -111,9 +114,15 @@ export function invalidOptions(...problems: readonly string[]): LicError {
 }
 
 /** The names that are no option. They are no error by themselves, since the type allows further members. */
-export function unknownOptions(options: { readonly settings?: unknown }): readonly string[] {
-  const settings = isObject(options.settings) ? namesOutside(otherOptions.settings.shape, options.settings) : [];
-  return [...namesOutside(optionsSchema.shape, options), ...settings.map((name) => `settings.${name}`)];
+export function unknownOptions(options: {
+  readonly settings?: unknown;
+  readonly wantedSettings?: unknown;
+}): readonly string[] {
+  const settings = (['settings', 'wantedSettings'] as const).flatMap((option) => {
+    const given = options[option];
+    return isObject(given) ? namesOutside(someSettings.shape, given).map((name) => `${option}.${name}`) : [];
+  });
+  return [...namesOutside(optionsSchema.shape, options), ...settings];
 }
 
 function namesOutside(shape: object, given: object): readonly string[] {

@@ -171,6 +171,11 @@ export interface CommonServerOptions extends LimitedOptions {
   /** The initial replicated settings, used when the triad forms. */
   readonly settings: LedgerSettings;
   /**
+   * Each of these replaces the setting in the log once all servers want the same value. They take precedence over
+   * `settings` when the triad forms. May be a getter: it is read each time. Default: the log's settings stay.
+   */
+  readonly wantedSettings?: Partial<LedgerSettings> | undefined;
+  /**
    * `auto`: leadership returns to the best-ranked server; `sticky`: it stays with the current leader. Default `auto`.
    */
   readonly failback?: 'auto' | 'sticky';

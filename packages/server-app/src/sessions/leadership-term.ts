@@ -3,6 +3,7 @@ import { lastingYieldVersion, recoverVersion, refusalError, versionNeededBy } fr
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
+import { formingSettings, type WantedSettings, wantedBy } from '../cluster/members/wanted-settings.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
@@ -49,7 +50,7 @@ type TermSessions = Pick<SessionService, 'stop'>;
 
 export interface LeadershipTermParts<Sessions extends TermSessions = SessionService>
   extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {
-  readonly options: Pick<MemberContext['options'], 'settings'>;
+  readonly options: Pick<MemberContext['options'], 'settings' | 'wantedSettings'>;
   readonly license: { readonly initial: Pick<VerifiedLicenses, 'texts' | 'hash'> };
   readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
   readonly status: Pick<MemberContext['status'], 'isServing' | 'changed'>;
@@ -63,6 +64,8 @@ export interface LeadershipTermParts<Sessions extends TermSessions = SessionServ
   readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs' | 'isYielding' | 'yieldingEnded'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
   readonly versionKnownByAll: () => Promise<number | null>;
+  /** The settings that the other servers reported with their versions. */
+  readonly wantedByPeers?: () => readonly WantedSettings[];
 }
 
 const retryMs = 200;
@@ -206,7 +209,7 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
     await propose({
       kind: 'open',
       ...texts,
-      settings: options.settings,
+      settings: formingSettings(options, this.#parts.wantedByPeers?.() ?? []),
       isNew,
       // A server that does not know the version that the license needs could not serve it anyway.
       // The version is raised once all servers have announced a higher one (guarantee M8 Ledger
@@ -256,7 +259,11 @@ export class LeadershipTerm<Sessions extends TermSessions = SessionService> {
   }
 
   #newOpening(waitedMs: number): OpeningTimer {
-    return new OpeningTimer({ onOpened: () => this.#parts.hooks.onOpened?.(), ...this.#parts }, waitedMs);
+    const { hooks, options } = this.#parts;
+    return new OpeningTimer(
+      { onOpened: () => hooks.onOpened?.(), wanted: wantedBy(options), ...this.#parts },
+      waitedMs,
+    );
   }
 
   #startOpening(waitedMs: number): void {

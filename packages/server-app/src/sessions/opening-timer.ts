@@ -1,5 +1,5 @@
-import type { Denial } from '@lic/core';
-import { describeOpeningTimes } from '@lic/core/internal';
+import type { Denial, LedgerSettings } from '@lic/core';
+import { changedSettingsVersion, describeOpeningTimes, refusalError } from '@lic/core/internal';
 import type { Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
@@ -8,10 +8,18 @@ import { openingIn } from './replies/timed-denial.ts';
 export interface OpeningTimerParts extends Pick<MemberContext, 'runtime' | 'logger' | 'propose'> {
   readonly ledger: Pick<
     MemberContext['ledger'],
-    'summary' | 'longestHoldMs' | 'openingWait' | 'openingTimes' | 'closedForMs'
+    'summary' | 'longestHoldMs' | 'openingWait' | 'openingTimes' | 'closedForMs' | 'waitShortfallMs'
   >;
   readonly clock: Pick<MemberContext['clock'], 'stampMs'>;
   readonly onOpened: () => void;
+  /** The settings of this server's configuration. The entries that were lost may have activated them. */
+  readonly wanted?: Partial<LedgerSettings> | undefined;
+}
+
+/** By how much the ledger's wait is too short for the seats that may have been granted under `settings`. */
+interface Shortfall {
+  readonly settings: LedgerSettings;
+  readonly lengthMs: number;
 }
 
 /**
@@ -34,6 +42,8 @@ export class OpeningTimer {
   readonly #singleWaitMs: number;
   /** When this leader began to time the wait, monotonic ms. */
   readonly #startedMs: number;
+  /** Until the ledger's wait is prolonged, which needs ledger version 16, this much time does not count as waited. */
+  #shortfall: Shortfall | undefined;
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -44,6 +54,7 @@ export class OpeningTimer {
     this.#startedMs = runtime.monotonic();
     this.#beganMs = this.#startedMs - Math.max(waitedMs, ledger.openingWait()?.waitedMs ?? 0);
     this.#singleWaitMs = ledger.longestHoldMs();
+    this.#shortfall = shortfallOf(parts);
   }
 
   /** Whether a feature's wait is over, but the ledger does not know that yet. */
@@ -78,11 +89,17 @@ export class OpeningTimer {
   async commit(): Promise<void> {
     const { ledger, propose, logger, onOpened } = this.#parts;
     const waitedMs = this.#waitedMs();
-    if (waitedMs >= this.#longestMs()) {
+    const settings = this.#settingsToProlongBy();
+    if (settings !== undefined) {
+      const { reply } = await propose({ kind: 'prolongWait', settings });
+      if (reply.kind === 'rejected') throw refusalError(reply);
+      this.#shortfall = undefined;
+    } else if (waitedMs >= this.#longestMs()) {
       await propose({ kind: 'opened' });
       logger.info('checkouts are open');
       onOpened();
-    } else if (ledger.openingWait() !== undefined) await propose({ kind: 'waited', totalMs: waitedMs });
+    } else if (waitedMs >= 0 && ledger.openingWait() !== undefined)
+      await propose({ kind: 'waited', totalMs: waitedMs });
   }
 
   /** Corrects the times of `NOT_OPEN_YET`, because the ledger knows only the time that was committed. */
@@ -106,7 +123,14 @@ export class OpeningTimer {
   }
 
   #waitedMs(): number {
-    return Math.floor(this.#parts.runtime.monotonic() - this.#beganMs);
+    return Math.floor(this.#parts.runtime.monotonic() - this.#beganMs) - (this.#shortfall?.lengthMs ?? 0);
+  }
+
+  /** Once time is committed as waited, features may be open, and a longer wait would close them again. */
+  #settingsToProlongBy(): LedgerSettings | undefined {
+    const { ledger } = this.#parts;
+    if (this.#shortfall === undefined || ledger.summary().ledgerVersion < changedSettingsVersion) return undefined;
+    return ledger.openingWait()?.waitedMs === 0 ? this.#shortfall.settings : undefined;
   }
 
   /** The ledger derives a single wait from its current longest hold, which may have changed since this timer started. */
@@ -134,7 +158,8 @@ export class OpeningTimer {
     if (ledger.summary().isOpen) return;
     const isEarly = runtime.monotonic() - this.#startedMs < commitIntervalMs;
     const intervalMs = isEarly ? earlyCommitIntervalMs : commitIntervalMs;
-    this.#commitAfter(Math.min(intervalMs, Math.max(0, this.#nextOpeningMs() - this.#waitedMs())));
+    const dueInMs = this.#settingsToProlongBy() === undefined ? this.#nextOpeningMs() - this.#waitedMs() : 0;
+    this.#commitAfter(Math.min(intervalMs, Math.max(0, dueInMs)));
   }
 
   #commitAfter(delayMs: number): void {
@@ -146,4 +171,13 @@ export class OpeningTimer {
       );
     });
   }
+}
+
+/** A leader that has committed time as waited has already made up for its shortfall. */
+function shortfallOf({ ledger, wanted }: OpeningTimerParts): Shortfall | undefined {
+  const { settings: active, isOpen } = ledger.summary();
+  if (wanted === undefined || active === null || isOpen || (ledger.openingWait()?.waitedMs ?? 0) > 0) return undefined;
+  const settings = { ...active, ...wanted };
+  const lengthMs = ledger.waitShortfallMs(settings);
+  return lengthMs === 0 ? undefined : { settings, lengthMs };
 }

@@ -97,7 +97,11 @@ export function createTermComponents(parts: SessionServiceParts) {
     order: new RequestOrder(),
     idle: new IdleMonitor(parts),
     storm: new StormDetector(runtime),
-    returnEstimate: new ReturnEstimate({ table, leaseMs: options.settings.leaseMs, ...parts }),
+    returnEstimate: new ReturnEstimate({
+      table,
+      leaseMs: (ledger.summary().settings ?? options.settings).leaseMs,
+      ...parts,
+    }),
     receipts: new ReceiptSigner(parts),
     borrowRequests: new BorrowRequests({ proposer, ...parts }),
     stop(): void {

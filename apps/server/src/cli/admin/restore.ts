@@ -40,7 +40,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     throw await withOtherMachineAdvice(error, path, config);
   });
   const facts = backupFacts(backup);
-  const consequences = consequencesOf(backup, plan.license, runtime.now());
+  const consequences = consequencesOf(backup, plan, runtime.now());
   const rollback = rollbackAfterRestore(backup, plan.license, config);
   if (yes) prepareDirectory(dirname(path));
   using _lock = yes ? await lockDataDirectory(config.data) : undefined;

@@ -38,9 +38,9 @@ it('reloads token, certificate and log level on SIGHUP, and keeps running', { ta
 
   await writeFile(directory.at('data', 'admin.token'), 'another\n');
   await rm(directory.at('data', 'tls.pem'));
-  await configure('warn', { lease: '90s' });
+  await configure('warn', { lease: '90s', failbackAfter: '90s' });
   server.signal('SIGHUP');
-  expect(await server.line('require a restart')).toContain('"keys":["lease"]');
+  expect(await server.line('require a restart')).toContain('"keys":["failbackAfter"]');
   const [renewed, ofWebSockets] = await certificates();
   expect(renewed).not.toBe(before);
   expect(ofWebSockets).toBe(renewed);

@@ -172,6 +172,11 @@ const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set([
   'directory',
   'signIn',
   'holdUpgrade',
+  'lease',
+  'drift',
+  'margin',
+  'borrowMargin',
+  'allowShortLeases',
 ]);
 
 /** Never rejects: an invalid configuration changes nothing. */

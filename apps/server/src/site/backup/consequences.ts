@@ -1,15 +1,15 @@
-import type { VerifiedLicenses } from '@lic/core';
 import { dayMs } from '@lic/interfaces/internal';
 import { clockRules } from '@lic/server-app/internal';
+import type { RestorePlan } from './plan-restore.ts';
 import type { Backup } from './read-backup.ts';
 
 /**
- * The consequences of restoring a backup under this license, at `nowMs`. License terms that are not in use are not
+ * The consequences of restoring a backup by this plan, at `nowMs`. License terms that are not in use are not
  * mentioned.
  */
 export function consequencesOf(
   { ledger }: Backup,
-  { license, hash }: VerifiedLicenses,
+  { license: { license, hash }, wantedSettings }: Pick<RestorePlan, 'license' | 'wantedSettings'>,
   nowMs: number,
 ): readonly string[] {
   const { licenseHash, licenseTimeMs } = ledger.summary();
@@ -19,7 +19,7 @@ export function consequencesOf(
   const laterBorrows = license.servers.some(({ key }) => keysBefore.has(key))
     ? 'the servers count them as free until their users run `lic borrow FEATURE --present`'
     : "the servers count them as free. These borrows can't be registered again, because the servers have new identity keys";
-  const { earlier, othersInMs } = ledger.openingTimesAfterRecovery();
+  const { earlier, othersInMs } = ledger.openingTimesAfterRecovery(wantedSettings);
   const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
   return [

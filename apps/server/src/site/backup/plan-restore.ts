@@ -1,8 +1,15 @@
-import { checkServerIdentity, joinLicenses, type VerifiedLicenses, verifyLicenses } from '@lic/core';
+import {
+  checkServerIdentity,
+  joinLicenses,
+  type LedgerSettings,
+  type VerifiedLicenses,
+  verifyLicenses,
+} from '@lic/core';
 import { needsSharedLog } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { hasSharedLog, isEtcd } from '../../config/consensus-config.ts';
+import { wantedSettingsOf } from '../../config/ledger-settings.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { licenseFiles } from '../../daemon/license-file.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
@@ -16,6 +23,8 @@ export interface RestorePlan {
   readonly name: string;
   readonly key: string;
   readonly license: VerifiedLicenses;
+  /** The settings of the server's configuration, which the wait after the restore covers too. */
+  readonly wantedSettings: Partial<LedgerSettings>;
 }
 
 /** A plan that the other servers of the license allow. */
@@ -41,7 +50,7 @@ export async function planRestore({ ledger }: Backup, config: ServerConfig): Pro
   const planFor = async (text: string): Promise<RestorePlan> => {
     const license = await verifyLicenses(text, vendorKey);
     const { name, key } = checkServerIdentity(license.license, identity);
-    return { name, key, license };
+    return { name, key, license, wantedSettings: wantedSettingsOf(config) };
   };
   const [inBackup, inFile] = await Promise.allSettled([
     planFor(joinLicenses(ledger.licenseTexts())),

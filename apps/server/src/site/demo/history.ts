@@ -5,7 +5,7 @@ import { runtime } from '@lic/runtime';
 import { formFromLedger } from '@lic/server-app/internal';
 import { seededRandom } from '@lic/testkit/internal';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import { ledgerSettingsOf } from '../../config/ledger-settings.ts';
+import { initialSettings, wantedSettingsOf } from '../../config/ledger-settings.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { readIdentity } from '../../keys/key-files.ts';
 import type { TriadDirectory } from '../triad/triad-directory.ts';
@@ -58,7 +58,7 @@ export async function writeHistory({ servers }: TriadDirectory, options: History
   const triad = new SimulatedTriad(localMs(nowMs, days + 1, 17));
   const people = demoPeople(users);
   const stage = { triad, people, demands: demoDemands(people), random: seededRandom('demo'), nowMs };
-  const settings = ledgerSettingsOf(config);
+  const settings = { ...initialSettings, ...wantedSettingsOf(config) };
   triad.apply({ kind: 'open', ...licenses[0], settings, isNew: true, ledgerVersion: ledgerVersions.current });
   scheduleAdministration(stage, { primary: primary.publicKey, olga, rolf }, licenses[1]);
   scheduleCases(stage);

@@ -112,8 +112,8 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
       identity: site.at(1, 'globex', 'identity.key'),
       data: site.at(1, 'globex', 'data'),
       alerts: { after: 300_000, webhooks: [{ tokenFile: site.at(1, 'hook.token') }] },
-      lease: 60_000,
     });
+    expect(config.lease).toBeUndefined();
     expect(config.listen.map(portIn)).toEqual([port, port + 1]);
     expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
     expect(await modeOf(config.identity)).toBe(0o600);

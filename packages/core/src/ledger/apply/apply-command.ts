@@ -25,6 +25,7 @@ import { usageRecordOf } from './recorded-events.ts';
 import { applyResetTime } from './reset-time-command.ts';
 import { applyResume } from './resume-command.ts';
 import { applyRequest } from './session-requests.ts';
+import { applyConfigure, applyProlongWait, applyRetireSettings } from './settings-commands.ts';
 import { applySign } from './sign-command.ts';
 import { applySignIn, applySignOut } from './sign-in-commands.ts';
 import {
@@ -132,6 +133,12 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyNotice(state, command);
     case 'extendLeases':
       return applyExtendLeases(state, command);
+    case 'configure':
+      return applyConfigure(state, command);
+    case 'retireSettings':
+      return applyRetireSettings(state);
+    case 'prolongWait':
+      return applyProlongWait(state, command);
     case 'sign':
       return applySign(state, command);
     case 'resetTime':

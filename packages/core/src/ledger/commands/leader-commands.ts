@@ -4,7 +4,7 @@ import { type ClockStep, clockSteps } from '../contract/time-views.ts';
 import { licenses } from './admin-commands.ts';
 import { boolean, check, countable, epoch, hash, id, list, ms, name, object, optional, text } from './field-checks.ts';
 
-/** Settings that must be equal on all servers, and so are in the first log entry. */
+/** Settings that must be equal on all servers, and so are in the log. */
 export const settings = {
   /** The default lease, for features without `leaseSeconds` and for sessions without grants. */
   leaseMs: check<number>((value) => ms(value) && value > 0),
@@ -103,6 +103,21 @@ export const leaderCommandFields = {
    * From `leaseExtensionVersion` on (guarantee B3 Seats outlast overload).
    */
   extendLeases: { byMs: check<number>((value) => ms(value) && value <= ledgerLimits.leaseExtensionMsMax) },
+
+  /**
+   * Replaces the settings. Grants, queue entries and borrows keep their own times, and waits cover the earlier settings
+   * until `retireSettings`. From ledger version 16 on.
+   */
+  configure: { settings: object(settings) },
+
+  /** Forgets the earlier settings, unless a seat may still be held under them. From ledger version 16 on. */
+  retireSettings: {},
+
+  /**
+   * Makes the running wait cover the holds under these settings too, because the entries that were lost may have
+   * activated them. From ledger version 16 on.
+   */
+  prolongWait: { settings: object(settings) },
 
   /** Raises the ledger version in force. A server that doesn't know it refuses to apply. */
   raiseVersion: { ledgerVersion: countable },

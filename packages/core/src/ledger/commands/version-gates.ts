@@ -4,6 +4,7 @@ import {
   acknowledgementsVersion,
   administratorsVersion,
   borrowersVersion,
+  changedSettingsVersion,
   datedPricesVersion,
   directoryVersion,
   frozenWaitVersion,
@@ -154,6 +155,12 @@ const versionGates: readonly VersionGate[] = [
     stage: 'decode',
     covers: ofKind('clock', 'resetTime'),
     sentence: (version) => `Steps of license time need ledger version ${version}.`,
+  },
+  {
+    version: changedSettingsVersion,
+    stage: 'decode',
+    covers: ofKind('configure', 'retireSettings', 'prolongWait'),
+    sentence: (version) => `Changed settings need ledger version ${version}.`,
   },
 ];
 

@@ -111,6 +111,9 @@ export const inheritedDrainVersion = 16;
 /** A checkout or consumption may name its `user`, `project` and `label`, and a personal key may be a service's. */
 export const holderFieldsVersion = 16;
 
+/** The settings may change after forming. Adds `configure`, `retireSettings` and `prolongWait`. */
+export const changedSettingsVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

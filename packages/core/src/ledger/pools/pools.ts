@@ -56,6 +56,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     booked: 0,
     lingers: 0,
     knownEnds: new IndexedHeap(isEarlier),
+    leaseSeconds: undefined,
     leaseMs: 0,
     holdMs: 0,
     endsOnDisconnect: false,

@@ -1,10 +1,11 @@
 import type { License } from '../../license/license.ts';
-import { frozenWaitVersion } from '../contract/ledger-versions.ts';
+import type { LedgerSettings } from '../commands/commands.ts';
+import { changedSettingsVersion, frozenWaitVersion } from '../contract/ledger-versions.ts';
 import { isWaitingToOpen, waitMsOf } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { OpeningWait } from '../state/opening-wait.ts';
 import type { Feature } from '../state/records.ts';
-import { shortensSingleWait, singleWait, waitFromNow } from '../terms/begin-wait.ts';
+import { prolongedWait, shortensSingleWait, singleWait, waitFromNow, waitShortfallMs } from '../terms/begin-wait.ts';
 
 /** When the features open for checkouts, in ms from now. */
 export interface OpeningTimes {
@@ -22,8 +23,10 @@ export interface OpeningViews {
   isWaitingToOpen(name: string): boolean;
   /** When the features open. Call it only while checkouts are closed. O(pools). */
   openingTimes(waitedMs: number): OpeningTimes;
-  /** When the features would open after a recovery that is committed now. O(pools). */
-  openingTimesAfterRecovery(): OpeningTimes;
+  /** When the features would open after a recovery that a server with these wanted settings commits now. O(pools). */
+  openingTimesAfterRecovery(wanted?: Partial<LedgerSettings>): OpeningTimes;
+  /** By how much the running wait is too short for seats that were granted under these settings, ms. O(pools). */
+  waitShortfallMs(settings: LedgerSettings): number;
   /** The time until a request for this feature that was denied with `NOT_OPEN_YET` may succeed, ms. */
   closedForMs(feature: string, waitedMs: number): number;
   /** Whether this license would shorten a wait, as it can before ledger version 15. */
@@ -37,13 +40,20 @@ export function openingViews(stateOf: () => LedgerState): OpeningViews {
     openingWait: () => stateOf().openingWait,
     isWaitingToOpen: (name) => isWaitingToOpen(stateOf(), name),
     openingTimes: (waitedMs) => timesOf(stateOf(), { ...running(), waitedMs }),
-    openingTimesAfterRecovery() {
-      const state = stateOf();
-      return timesOf(state, state.version < frozenWaitVersion ? singleWait(state) : waitFromNow(state));
-    },
+    openingTimesAfterRecovery: (wanted) => timesOf(stateOf(), waitAfterRecovery(stateOf(), wanted)),
+    waitShortfallMs: (settings) => waitShortfallMs(stateOf(), running(), settings),
     closedForMs: (name, waitedMs) => closedForMs(stateOf().features.get(name), { ...running(), waitedMs }),
     shortensSingleWait: (license) => shortensSingleWait(stateOf(), license),
   };
+}
+
+function waitAfterRecovery(state: LedgerState, wanted: Partial<LedgerSettings> | undefined): OpeningWait {
+  const wait = state.version < frozenWaitVersion ? singleWait(state) : waitFromNow(state);
+  if (state.settings === null) return wait;
+  const settings = { ...state.settings, ...wanted };
+  if (state.version >= changedSettingsVersion) return prolongedWait(state, wait, settings);
+  // The ledger can't store the longer wait, so the leader starts to count later.
+  return { ...wait, waitedMs: -waitShortfallMs(state, wait, settings) };
 }
 
 /** The wait after which the feature can be granted from at least one source, ms. */

@@ -8,6 +8,7 @@ import type { LedgerSettings } from '../commands/commands.ts';
 import {
   acknowledgementsVersion,
   administratorsVersion,
+  changedSettingsVersion,
   foldedNamesVersion,
   formerLicensesVersion,
   frozenWaitVersion,
@@ -32,6 +33,7 @@ import {
   streamSignIns,
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
+import { type EarlierSettings, streamEarlierSettings } from './earlier-settings.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
 import type { IndexedPolicy } from './indexed-policy.ts';
 import { type OpeningWait, streamOpeningWait } from './opening-wait.ts';
@@ -66,6 +68,8 @@ export class LedgerGlobals {
   /** By how much the leader may extend each lease at the moment, ms. */
   leaseExtensionMs = 0;
   settings: LedgerSettings | null = null;
+  /** From ledger version 16 on. */
+  earlierSettings: EarlierSettings | undefined;
   license: License | null = null;
   /** Each license file, in the order of the texts. */
   licenses: readonly License[] = [];
@@ -165,6 +169,8 @@ export function streamGlobals(stream: FieldStream, state: LedgerGlobals): void {
     state.steps.stream(stream);
     streamRoleTimes(stream, state);
   }
+  if (state.version >= changedSettingsVersion)
+    state.earlierSettings = streamEarlierSettings(stream, state.earlierSettings);
 }
 
 /** The error for a snapshot that a newer server has written. */

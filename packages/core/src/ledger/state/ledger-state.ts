@@ -48,8 +48,9 @@ export interface LeaseBounds {
   /** The lease of sessions that have neither grants nor queue entries. */
   readonly baseLeaseMs: number;
   readonly baseHoldMs: number;
-  /** The longest lease among all features and the default. The two holds below have the same scope. */
+  /** The longest lease among all features and the default. */
   readonly longestLeaseMs: number;
+  /** These two holds have the same scope, and also cover the earlier settings. */
   readonly longestHoldMs: number;
   readonly shortestHoldMs: number;
   /**

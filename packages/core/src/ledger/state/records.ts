@@ -105,6 +105,8 @@ export interface Pool extends RecordBase {
   lingers: number;
   /** Known times at which seats of the pool will be free, the earliest first. */
   readonly knownEnds: IndexedHeap<KnownEnd>;
+  /** The lease that the license sets. Undefined if the pool has the default lease. */
+  leaseSeconds: number | undefined;
   leaseMs: number;
   holdMs: number;
   endsOnDisconnect: boolean;

@@ -1,10 +1,11 @@
 import type { License } from '../../license/license.ts';
 import { unpackFeatures } from '../../license/packages.ts';
+import type { LedgerSettings } from '../commands/commands.ts';
 import { frozenWaitVersion } from '../contract/ledger-versions.ts';
 import { waitMsOf } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { OpeningWait } from '../state/opening-wait.ts';
-import { leaseOf } from './lease-bounds.ts';
+import { leaseOf, longestHoldUnder, longestLicensedHoldUnder } from './lease-bounds.ts';
 
 /** Closes checkouts, because clients may hold grants that this log lacks. No name waits less than `waitMsMin`. */
 export function beginWait(state: LedgerState, waitMsMin = 0): void {
@@ -13,12 +14,12 @@ export function beginWait(state: LedgerState, waitMsMin = 0): void {
 }
 
 /**
- * The wait that would begin now. Each name waits for the longest hold of the pools that could serve it, and at least
- * for what is left of a running wait, which may stem from a license with longer leases. The seats of an instance that
- * the ledger yields to are held by that instance's leases.
+ * The wait that would begin now. Each name waits for the longest hold of the pools that could serve it, also under the
+ * earlier settings, and at least for what is left of a running wait, which may stem from a license with longer leases.
+ * The seats of an instance that the ledger yields to are held by that instance's leases.
  */
 export function waitFromNow(state: LedgerState, waitMsMin = 0): OpeningWait {
-  const { openingWait: running, leases, rivals } = state;
+  const { openingWait: running, leases, rivals, earlierSettings } = state;
   const rivalsMs = Math.max(0, ...rivals.map((rival) => rival.waitMsMin));
   const extensionMs = Math.max(0, ...rivals.map((rival) => rival.leaseExtensionMs - state.leaseExtensionMs));
   const moreMs = Math.ceil(extensionMs * (1 + (state.settings?.drift ?? 0)));
@@ -33,11 +34,42 @@ export function waitFromNow(state: LedgerState, waitMsMin = 0): OpeningWait {
     const { sources } = state.features.get(name)!;
     // A name that the license has dropped counts as one that is added later.
     if (sources.length === 0) continue;
-    const holdMs = sources.reduce((most, { pool }) => Math.max(most, pool.holdMs), 0) + leases.extraHoldMs;
+    const earlierHoldMs = earlierSettings === undefined ? 0 : holdOfName(state, name, earlierSettings.longest);
+    const holdMs = sources.reduce((most, { pool }) => Math.max(most, pool.holdMs), earlierHoldMs) + leases.extraHoldMs;
     const waitMs = Math.max(holdMs + moreMs, rivalsMs, leftMsOf(name), waitMsMin);
     if (waitMs < longestMs) shorterMs.set(name, waitMs);
   }
   return { longestMs, shorterMs, waitedMs: 0 };
+}
+
+/** Returns `wait`, prolonged so that it also covers the seats that were granted under `settings`. */
+export function prolongedWait(state: LedgerState, wait: OpeningWait, settings: LedgerSettings): OpeningWait {
+  const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + settings.drift));
+  const longestMs = Math.max(wait.longestMs, longestLicensedHoldUnder(state, settings) + extraHoldMs);
+  const shorterMs = new Map<string, number>();
+  for (const name of licensedNames(state).sort()) {
+    const waitMs = Math.max(waitMsOf(wait, name), holdOfName(state, name, settings) + extraHoldMs);
+    if (waitMs < longestMs) shorterMs.set(name, waitMs);
+  }
+  return { longestMs, shorterMs, waitedMs: wait.waitedMs };
+}
+
+/** The most that {@link prolongedWait} adds to the wait of any name, ms. */
+export function waitShortfallMs(state: LedgerState, wait: OpeningWait, settings: LedgerSettings): number {
+  const prolonged = prolongedWait(state, wait, settings);
+  return licensedNames(state).reduce(
+    (most, name) => Math.max(most, waitMsOf(prolonged, name) - waitMsOf(wait, name)),
+    prolonged.longestMs - wait.longestMs,
+  );
+}
+
+function licensedNames({ features }: LedgerState): string[] {
+  return [...features.values()].filter(({ sources }) => sources.length > 0).map(({ name }) => name);
+}
+
+function holdOfName({ features }: LedgerState, name: string, settings: LedgerSettings): number {
+  const pools = features.get(name)!.sources.map(({ pool }) => pool);
+  return longestHoldUnder(pools, settings);
 }
 
 /**

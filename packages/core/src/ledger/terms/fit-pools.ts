@@ -15,7 +15,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import { coveredKey, type PoolPart } from '../state/pool-terms.ts';
 import type { Pool } from '../state/records.ts';
 import { formQueues } from './group-queues.ts';
-import { fitLeases, holdOf, leaseOf } from './lease-bounds.ts';
+import { fitLeases, fitPoolLease } from './lease-bounds.ts';
 
 /**
  * Updates the pools from the license. A pool is identified by feature and version. A pool that the license no longer
@@ -132,8 +132,8 @@ function applyTerms(state: LedgerState, pool: Pool, parts: PoolTerms, settings: 
     borrow === undefined ? undefined : { longestMs: borrow.longestSeconds * 1000, countMax: borrow.countMax };
   pool.returnLimit =
     borrow?.returnsMax === undefined ? undefined : { seatsMax: borrow.returnsMax, per: borrow.returnsPer ?? 'day' };
-  pool.leaseMs = leaseOf(feature, settings);
-  pool.holdMs = holdOf(pool.leaseMs, settings);
+  pool.leaseSeconds = feature.leaseSeconds;
+  fitPoolLease(pool, settings);
   pool.endsOnDisconnect = feature.reclaim === 'disconnect';
   pool.awaitsLease = parts.some(({ reclaim }) => reclaim === 'lease');
   const covered = coveredBy(feature);
@@ -167,6 +167,7 @@ function removePool(state: LedgerState, pool: Pool): void {
   pool.isOver = false;
   pool.expiresAtMs = Number.POSITIVE_INFINITY;
   // Matches the state of a server that restores the pool from a snapshot.
+  pool.leaseSeconds = undefined;
   pool.vendorData = undefined;
   pool.borrow = undefined;
   pool.returnLimit = undefined;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { adminRoles } from '../contract/admin-roles.ts';
 import { clockSteps } from '../contract/time-views.ts';
 import type { Unstamped, Who } from './ledger-fixture.ts';
-import { LedgerFixture, licenseText, serverKeys, startMs, type TestFeature } from './ledger-fixture.ts';
+import { LedgerFixture, licenseText, serverKeys, startMs, type TestFeature, testSettings } from './ledger-fixture.ts';
 import { policies } from './model/model-licenses.ts';
 
 const features: readonly TestFeature[] = [
@@ -49,6 +49,7 @@ export const eventArbitrary = fc.record({
     ...(['borrow', 'borrow', 'return', 'name', 'consume'] as const),
     ...(['policy', 'admin', 'act', 'extendLeases', 'incident'] as const),
     ...(['clock', 'resetTime'] as const),
+    ...(['configure', 'retireSettings', 'prolongWait'] as const),
   ),
   who: fc.nat(4),
   pick: fc.nat(30),
@@ -116,6 +117,10 @@ export class RandomRun {
       },
       consume: () => client.consume('m', { count: 1 + (pick % 4) }),
       extendLeases: () => fixture.run({ kind: 'extendLeases', byMs: 1000 * (pick % 3) }),
+      configure: () => fixture.run({ kind: 'configure', settings: { ...testSettings, leaseMs: 10_000 * (1 + pick) } }),
+      retireSettings: () => fixture.run({ kind: 'retireSettings' }),
+      prolongWait: () =>
+        fixture.run({ kind: 'prolongWait', settings: { ...testSettings, leaseMs: 10_000 * (1 + pick) } }),
       incident: () => fixture.run({ kind: 'incident', code: 'OTHER_INSTANCE', text: `incident ${pick}` }),
       name: () => {
         const whom = pick % 2 === 0 ? { user: `user-${pick % 5}` } : {};

@@ -5,6 +5,7 @@ import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler,
 import type { QueryRequest } from '@lic/protocol';
 import type { Caller, Licenses } from '@lic/protocol/api';
 import { describeActions, type LicenseFiles, type VerbResult } from '@lic/protocol/internal/api';
+import { wantedBy } from '../../cluster/members/wanted-settings.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { mayHaveSeenRestore } from '../../cluster/replica/seen-restore.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
@@ -185,7 +186,7 @@ export class QueryService {
     // Such a server continues from the restored log, which it has not read yet.
     const willReread = isLogShared && mayHaveSeenRestore(status.view());
     if (willReread || ledger.summary().licenseHash === null) return facts;
-    return { ...facts, opening: ledger.openingTimesAfterRecovery() };
+    return { ...facts, opening: ledger.openingTimesAfterRecovery(wantedBy(this.#parts.options)) };
   }
 
   #licenseFiles(): LicenseFiles {

@@ -43,10 +43,16 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   readonly #parts: LedgerVersionUpgraderParts;
   /** Since when each unresponsive server has not answered, monotonic ms. */
   readonly #unresponsiveSinceMs = new Map<PeerId, number>();
+  #formingFacts: readonly ServerFacts[] = [];
 
   constructor(parts: LedgerVersionUpgraderParts) {
     super(parts.runtime, everyRounds * parts.timing.roundMs);
     this.#parts = parts;
+  }
+
+  /** The facts with which the other servers last answered `supportedByAll`. */
+  get formingFacts(): readonly ServerFacts[] {
+    return this.#formingFacts;
   }
 
   /**
@@ -56,6 +62,7 @@ export class LedgerVersionUpgrader extends PeriodicTask {
   async supportedByAll(absentMsMax: number): Promise<number | null> {
     const { roster, options } = this.#parts;
     const answers = await this.#ask([...roster.servers, ...roster.links]);
+    this.#formingFacts = answers.flatMap(({ facts }) => facts ?? []);
     // Without an answer, the triad would start at an old version, and the hold would keep it there.
     const isHeld = options.holdUpgrade === true || answers.some(({ facts }) => facts?.upgradeHold !== undefined);
     return this.#lowestOf(answers, supportedBy, isHeld ? 0 : absentMsMax);

@@ -48,6 +48,17 @@ export const serverFactsSchema = z.object({
   ledgerVersionMax: z.int().optional(),
   /** Present if the server has `holdUpgrade`, with the `ledgerVersionMax` that it would announce otherwise. */
   upgradeHold: z.object({ supportedVersion: z.int() }).optional(),
+  /** The replicated settings that the server's configuration sets. Absent if it sets none. */
+  wantedSettings: z
+    .object({
+      leaseMs: z.number(),
+      drift: z.number(),
+      marginMs: z.number(),
+      borrowMarginMs: z.number(),
+      allowShortLeases: z.boolean(),
+    })
+    .partial()
+    .optional(),
   /** The connections without TLS at addresses that offer TLS. Servers are listed by key. */
   plain: z.object({ clients: z.int(), servers: z.array(z.string()).readonly() }).optional(),
   /**

@@ -107,7 +107,8 @@ export class ClientDetour {
    */
   #sessionWaitMs(): number {
     const { options, ledger, rivals } = this.#parts;
-    return rivals()?.isYielding ? ledger.longestHoldMs() : holdOf(options.settings.leaseMs, options.settings);
+    const settings = ledger.summary().settings ?? options.settings;
+    return rivals()?.isYielding ? ledger.longestHoldMs() : holdOf(settings.leaseMs, settings);
   }
 
   /** If the client is still connected when it is invited back, its request is denied. */

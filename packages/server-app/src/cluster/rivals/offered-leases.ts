@@ -1,8 +1,9 @@
 import { type Ledger, type License, sha256Hex } from '@lic/core';
-import type { RivalServer } from '@lic/core/internal';
+import type { RivalServer, SettingsViews } from '@lic/core/internal';
 import type { RivalPriority } from '../peers/rival-priority.ts';
 
-type LeaseLedger = Pick<Ledger, 'license' | 'summary' | 'longestHoldMs' | 'leaseExtensionMs'>;
+type LeaseLedger = Pick<Ledger, 'license' | 'summary' | 'longestHoldMs' | 'leaseExtensionMs'> &
+  Pick<SettingsViews, 'earlierSettings'>;
 
 /** Instances meet every second, and a license may have thousands of features. */
 const termsHashes = new WeakMap<License, string>();
@@ -11,8 +12,11 @@ const termsHashes = new WeakMap<License, string>();
 export function offeredLeases(ledger: LeaseLedger): NonNullable<RivalPriority['leases']> {
   const license = ledger.license();
   const terms = license === null ? '' : termsHashOf(license);
+  const settings = [ledger.summary().settings, ledger.earlierSettings()].map(
+    (one) => one && [one.leaseMs, one.drift, one.marginMs, one.allowShortLeases],
+  );
   return {
-    hash: sha256Hex(`${ledger.summary().settings?.leaseMs} ${terms}`).slice(0, 16),
+    hash: sha256Hex(JSON.stringify([settings, terms])).slice(0, 16),
     longestHoldMs: Math.ceil(ledger.longestHoldMs()),
     extensionMs: Math.ceil(ledger.leaseExtensionMs()),
   };
@@ -21,7 +25,7 @@ export function offeredLeases(ledger: LeaseLedger): NonNullable<RivalPriority['l
 /** What the wait for a rival's seats has to cover, beyond this ledger's own leases. */
 export function rivalLeases(
   ledger: LeaseLedger,
-  { leases }: RivalPriority,
+  { leases }: Pick<RivalPriority, 'leases'>,
 ): Pick<RivalServer, 'leaseExtensionMs' | 'waitMsMin'> {
   if (leases === undefined) return { leaseExtensionMs: 0, waitMsMin: 0 };
   const areSame = leases.hash === offeredLeases(ledger).hash;

@@ -1,5 +1,6 @@
 import { ledgerVersions } from '@lic/core/internal';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
+import { SettingsUpdater } from '../../cluster/members/settings-updater.ts';
 import { supportedVersion } from '../../cluster/members/upgrade-hold.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { YieldEnding } from '../../cluster/rivals/yield-ending.ts';
@@ -134,6 +135,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
       failback,
       states,
       versions,
+      new SettingsUpdater(context),
       duplicates,
       members,
       timeKeeper,

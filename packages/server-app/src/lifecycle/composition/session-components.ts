@@ -42,6 +42,7 @@ export function composeTerm(
     losses,
     hooks,
     versionKnownByAll: () => versions.supportedByAll(context.logRules.versionWaitMs.initial),
+    wantedByPeers: () => versions.formingFacts.flatMap(({ wantedSettings }) => wantedSettings ?? []),
     ...context,
   });
   return term;

@@ -2,6 +2,7 @@ import type { Cause, PeerId, TroubleCode } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { noticeLine } from '@lic/protocol/internal';
 import { versionFacts } from '../../cluster/members/upgrade-hold.ts';
+import { wantedBy } from '../../cluster/members/wanted-settings.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
@@ -55,6 +56,7 @@ export async function ownFacts(
     listen: options.listen,
     diskFreeBytes: options.diskFreeBytes?.(),
     ...versionFacts(context),
+    wantedSettings: wantedBy(options),
     unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),
     heard: peers.peers().filter((peer) => peers.isHeard(peer)),
     ...measured,

@@ -24,6 +24,7 @@ import { withAcknowledgements } from './acknowledgements.ts';
 import { frequentElectionNotices } from './frequent-elections.ts';
 import { heldUpgradeNotices } from './held-upgrade.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
+import { pendingSettingNotices } from './pending-settings.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
@@ -253,6 +254,12 @@ export class StatusService {
       ...reservationNotices(ledger),
       ...staleRuleNotices(ledger, timeMs),
       ...(isFresh ? heldUpgradeNotices(summary.ledgerVersion, [...gathered.values()]) : []),
+      ...(isFresh
+        ? pendingSettingNotices(
+            summary,
+            servers.map(({ id, name }) => ({ name, facts: gathered.get(id) })),
+          )
+        : []),
       ...this.#parts.notices(),
       ...redundancy.notices,
       ...this.#electionNotices(controlChanges, gathered),

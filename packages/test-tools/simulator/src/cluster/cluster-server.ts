@@ -72,6 +72,8 @@ export class ClusterServer {
   ledgerVersions: LedgerVersionRange | undefined;
   /** Whether its configuration has `holdUpgrade`. A change takes effect immediately, as after a reread. */
   holdsUpgrade = false;
+  /** The replicated settings that its configuration sets. A change takes effect immediately, as after a reread. */
+  wantedSettings: Partial<LedgerSettings> = {};
   /** Where the next process sends alerts; undefined: nowhere. */
   alerts: ServerOptions['alerts'];
   /** The directory of the next process; undefined: none. */
@@ -160,6 +162,7 @@ export class ClusterServer {
     const runtime = world.runtime(`${this.name}#${this.#boots}`, this.clock);
     this.#runtime = runtime;
     const holdsUpgrade = (): boolean => this.holdsUpgrade;
+    const wantedSettings = (): Partial<LedgerSettings> => this.wantedSettings;
     this.#server = createServer({
       runtime,
       logger: this.logger,
@@ -188,6 +191,9 @@ export class ClusterServer {
       adminToken: this.adminToken,
       timing,
       settings,
+      get wantedSettings() {
+        return wantedSettings();
+      },
       ...(this.ledgerVersions && { ledgerVersions: this.ledgerVersions }),
       get holdUpgrade() {
         return holdsUpgrade();

@@ -75,9 +75,17 @@ export function isAccountAction(kind: ActionKind): kind is AccountAction {
 
 /**
  * All actions of an operator. `exchange`: a license that replaces one machine. `policy`: new rules. `ask`: a read-only
- * request.
+ * request. `lease`: another default lease in the configurations.
  */
-export const actionKinds = [...usualActions, 'exchange', 'policy', 'ask', 'timeReset', ...accountActions] as const;
+export const actionKinds = [
+  ...usualActions,
+  'exchange',
+  'policy',
+  'ask',
+  'timeReset',
+  'lease',
+  ...accountActions,
+] as const;
 
 /** One of {@link actionKinds}. */
 export type ActionKind = (typeof actionKinds)[number];

@@ -12,7 +12,7 @@ export interface Focus {
   readonly everyMs?: number;
   /** How long temporary faults last, ms. Default 20 – 1500. */
   readonly lastsMs?: readonly [number, number];
-  /** The only actions of the operator. Default: whatever the seed has generated, except those about accounts. */
+  /** The only actions of the operator. Default: whatever the seed has generated, except those about accounts and the lease. */
   readonly actions?: readonly ActionKind[];
   readonly plan?: Partial<Omit<Plan, 'raft'>>;
   readonly raft?: Plan['raft'];
@@ -62,7 +62,7 @@ export function focusedSchedule(seed: number, seconds: number, focus: Focus): Sc
           })),
     actions:
       actions === undefined
-        ? drawn.actions.filter(({ kind }) => !isAccountAction(kind))
+        ? drawn.actions.filter(({ kind }) => !isAccountAction(kind) && kind !== 'lease')
         : times(actions, actionEveryMs).map((each) => ({ ...each, kind: random.pick(actions), server: server() })),
   };
 }

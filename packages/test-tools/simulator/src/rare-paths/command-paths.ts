@@ -8,6 +8,7 @@ import { commandFields } from '@lic/core/internal/testing';
 const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
   'recover',
   'waited',
+  'prolongWait',
   'acceptBorrow',
   'yield',
   'incident',

@@ -5,7 +5,7 @@ import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.t
 import { generateClockEpisodes } from './clock-episodes.ts';
 import { withSufficientLog } from './log-capacity.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
-import { withRegions, withUsableLeases } from './round-trips.ts';
+import { usableLeaseSecondsMin, withRegions, withUsableLeases } from './round-trips.ts';
 
 const scheduledSchema = z.strictObject({
   /** An event's details are generated from the seed and this id, so they don't change if other events are removed. */
@@ -48,6 +48,11 @@ export type Schedule = z.infer<typeof scheduleSchema>;
 const exchangeShare = 0.2;
 const exchangeMsMax = 8_000;
 const exchangeId = 1_000_000;
+
+/** Share of the seeds with reloads in which the default lease changes, the time between changes, and the first's id. */
+const leaseChangeShare = 0.5;
+const leaseChangeEvery = { minMs: 1_000, maxMs: 8_000 };
+const firstLeaseChangeId = 9_000_000;
 
 /** Share of the seeds with a directory and sign-ins, the time between their actions, and the number of the first. */
 const accountsShare = 0.3;
@@ -127,6 +132,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
         }),
       ),
       ...(hasAccounts ? generateAccountActions(forAccounts, seconds) : []),
+      ...generateLeaseChanges(random.fork('lease changes'), plan, seconds),
       ...episodes.actions,
     ].sort((a, b) => a.atMs - b.atMs),
   };
@@ -148,6 +154,18 @@ function generateFeignedCrashes(random: SeededRandom, seconds: number): Schedule
     kind: 'feignedCrash',
     server: 'in-control',
     lastsMs: Math.round(pickMs(random, feignedCrashLasts)),
+  }));
+}
+
+/** A change comes with a reload that gives all features the default lease, so the plan must allow for both. */
+function generateLeaseChanges(random: SeededRandom, plan: Plan, seconds: number): ScheduledAction[] {
+  const isPossible = plan.hasReloads === true && plan.settings.leaseMs >= 1_000 * usableLeaseSecondsMin(plan);
+  if (!isPossible || !random.chance(leaseChangeShare)) return [];
+  return timesUntil(seconds, leaseChangeEvery, random.fork('times')).map((atMs, at) => ({
+    id: firstLeaseChangeId + at,
+    atMs,
+    kind: 'lease',
+    server: random.between(1, plan.servers),
   }));
 }
 

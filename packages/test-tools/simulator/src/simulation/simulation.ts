@@ -142,6 +142,8 @@ export class Simulation {
         abandoned: () => standing().filter((id) => !checks.beliefs.isHeld(id)),
         features: () => askable(this.#features),
         pools,
+        leaseMs: plan.settings.leaseMs,
+        signedFeatures: () => this.#features,
         says: plan.says,
         sign: (id, changes) =>
           signFor(

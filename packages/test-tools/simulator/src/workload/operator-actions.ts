@@ -18,6 +18,10 @@ export interface OperatorActionsParts {
   readonly features: () => readonly Feature[];
   /** Those features that have seats of their own. */
   readonly pools: () => readonly Feature[];
+  /** The default lease with which the triad formed, ms. */
+  readonly leaseMs: number;
+  /** The permanent features of the license in force, as they were signed. */
+  readonly signedFeatures: () => readonly Feature[];
   readonly says: readonly Attribute[];
   /** Signs a license for these servers with other features. */
   readonly sign: (id: string, changes: LicenseChanges) => Promise<string>;
@@ -43,6 +47,10 @@ const keyChangeShare = 0.3;
 const newVersionShare = 0.4;
 /** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
+/** A changed lease is one of these multiples of the first. */
+const leaseFactors = [1, 2, 4];
+/** The share of lease changes that reach only one server's configuration. */
+const singleFileShare = 0.2;
 /** The key numbers of two servers that do not exist. */
 const unknownServers = [98, 99] as const;
 /** The number of client slots that questions can be about. */
@@ -83,12 +91,24 @@ export class OperatorActions {
         return { verb: 'policyApply', text: generatePolicy(random, this.#parts.pools()) };
       case 'ask':
         return this.#ask(details);
+      case 'lease':
+        return this.#changeLease(details);
       case 'exchange': {
         const key = await this.#parts.successorOf(server);
         if (key === undefined) return undefined;
         return { verb: 'reload', license: await this.#parts.sign(`license-${id}`, { keys: { [server.rank]: key } }) };
       }
     }
+  }
+
+  /** Edits the configurations, and returns a reload that gives all features the default lease, unless they have it. */
+  async #changeLease({ id, server, random }: ActionDetails): Promise<AdminRequest | undefined> {
+    const { servers, sign, signedFeatures } = this.#parts;
+    const leaseMs = this.#parts.leaseMs * random.pick(leaseFactors);
+    for (const one of random.chance(singleFileShare) ? [server] : servers) one.wantedSettings = { leaseMs };
+    if (signedFeatures().every(({ leaseSeconds }) => leaseSeconds === undefined)) return undefined;
+    const features = signedFeatures().map(({ leaseSeconds: _own, ...feature }) => feature);
+    return { verb: 'reload', license: await sign(`license-${id}`, { features }) };
   }
 
   #revoke(random: SeededRandom): AdminRequest | undefined {

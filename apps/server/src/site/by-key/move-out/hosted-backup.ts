@@ -71,7 +71,8 @@ export class HostedBackup {
     await rename(this.#file, kept);
     print(plain(`${plan.name} starts from that backup, which stays in ${kept} until you delete it.`));
     print('The server accepts checkouts this long after its start:');
-    for (const line of describeOpeningTimes(backup.ledger.openingTimesAfterRecovery())) print(plain(`  ${line}`));
+    for (const line of describeOpeningTimes(backup.ledger.openingTimesAfterRecovery(plan.wantedSettings)))
+      print(plain(`  ${line}`));
   }
 
   /** Removes the directory, which lets the server start. */

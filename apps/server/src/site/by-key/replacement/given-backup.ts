@@ -76,7 +76,7 @@ export class GivenBackup implements AsyncDisposable {
 export async function restoreFrom(file: string, config: ServerConfig, path: string) {
   const backup = await readBackup(file);
   const plan = await planRestore(backup, config);
-  const consequences = consequencesOf(backup, plan.license, runtime.now());
+  const consequences = consequencesOf(backup, plan, runtime.now());
   const rollback = rollbackAfterRestore(backup, plan.license, config);
   if (rollback?.isRaised === true && config.holdUpgrade)
     throw new LicError(

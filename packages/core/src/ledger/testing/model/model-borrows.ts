@@ -114,7 +114,7 @@ export class ModelBorrows extends ModelCheckouts {
     const { all, ranMs } = this.calendar.state.steps;
     const step = all.find(({ toMs }) => toMs > borrow.sinceMs);
     if (step === undefined) return;
-    const keptUntilRanMs = step.ranMs + borrow.untilMs + this.borrowMarginMs - Math.max(step.fromMs, borrow.sinceMs);
+    const keptUntilRanMs = step.ranMs + borrow.untilMs + borrow.marginMs - Math.max(step.fromMs, borrow.sinceMs);
     if (keptUntilRanMs <= ranMs) return;
     const isLimited = this.#returnTerms(borrow).returnsMax !== undefined;
     this.lapsed = [...this.lapsed.filter(({ id }) => id !== borrow.id), { ...borrow, keptUntilRanMs, isLimited }];
@@ -174,7 +174,7 @@ export class ModelBorrows extends ModelCheckouts {
   #lend(
     pool: ModelSource,
     count: number,
-    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms' | 'owed' | 'order'>,
+    borrow: Omit<Borrowed, keyof ReturnType<typeof seatsIn> | 'share' | 'terms' | 'owed' | 'order' | 'marginMs'>,
   ): void {
     this.assignSeatOnFirstUse(pool, borrow.user);
     const first = keyOf(borrow.id, 0);
@@ -186,7 +186,15 @@ export class ModelBorrows extends ModelCheckouts {
     const owed = { count: own.reused, untilMs: own.reused > 0 ? untilMs : 0 };
     this.reuse(pool, own.holder?.terms, own.reused);
     const order = this.nextOrder++;
-    this.borrowed.push({ ...borrow, ...seatsIn(pool, count), order, share, owed, terms: pool.parts[0]!.borrow });
+    this.borrowed.push({
+      ...borrow,
+      ...seatsIn(pool, count),
+      order,
+      share,
+      owed,
+      marginMs: this.borrowMarginMs,
+      terms: pool.parts[0]!.borrow,
+    });
   }
 
   /** The floating seats that a borrow shares or reuses, and how many more it needs. */

@@ -1,4 +1,4 @@
-import type { CheckoutCommand, CheckoutItem } from '../../commands/commands.ts';
+import type { CheckoutCommand, CheckoutItem, LedgerSettings } from '../../commands/commands.ts';
 import { frozenWaitVersion, usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import { ModelGrants, type Part } from './model-grants.ts';
@@ -155,11 +155,34 @@ export class ModelCheckouts extends ModelGrants {
   protected beginWait(waitMsMin = 0): void {
     this.isOpen = false;
     if (this.ledgerVersion < frozenWaitVersion) return;
-    const names = poolsOf(this.features).flatMap((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
-    const holdMsOf = (pool: ModelSource) => holdOf(leaseOf(pool, this.settings), this.settings) + this.extraHoldMs();
-    const waitMsOf = (name: string) => Math.max(waitMsMin, this.waitLeftMs(name), ...this.sources(name).map(holdMsOf));
+    const names = this.#names();
+    const holdMsOf = (name: string) =>
+      Math.max(this.#holdUnder(name, this.settings), this.#holdUnder(name, this.earlierSettings ?? this.settings));
+    const waitMsOf = (name: string) => Math.max(waitMsMin, this.waitLeftMs(name), holdMsOf(name) + this.extraHoldMs());
     const longestMs = Math.max(this.longestHoldMs(), this.wait === null ? 0 : this.wait.longestMs - this.wait.waitedMs);
     this.wait = { byName: new Map(names.map((name) => [name, waitMsOf(name)])), longestMs, waitedMs: 0 };
+  }
+
+  /** No name opens before the hold of any of its pools under these settings has passed. */
+  protected prolongWait(settings: LedgerSettings): void {
+    if (this.wait === null) return;
+    const { byName, longestMs, waitedMs } = this.wait;
+    const extraMs = Math.ceil(this.leaseExtensionMs * (1 + settings.drift));
+    const waitMsOf = (name: string) =>
+      Math.max(byName.get(name) ?? longestMs, this.#holdUnder(name, settings) + extraMs);
+    this.wait = {
+      byName: new Map(this.#names().map((name) => [name, waitMsOf(name)])),
+      longestMs: Math.max(longestMs, this.longestHoldUnder(settings) + extraMs),
+      waitedMs,
+    };
+  }
+
+  #names(): readonly string[] {
+    return poolsOf(this.features).flatMap((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
+  }
+
+  #holdUnder(name: string, settings: LedgerSettings): number {
+    return Math.max(...this.sources(name).map((pool) => holdOf(leaseOf(pool, settings), settings)));
   }
 
   /** The decision on one feature, unless it would draw from a pool that is closed. */

@@ -1,4 +1,4 @@
-import type { LedgerCommand, SessionOpening, SessionRequest } from '../../commands/commands.ts';
+import type { LedgerCommand, LedgerSettings, SessionOpening, SessionRequest } from '../../commands/commands.ts';
 import { ledgerVersions } from '../../contract/ledger-versions.ts';
 import { clockSteps } from '../../contract/time-views.ts';
 import type { Ledger } from '../../ledger.ts';
@@ -188,6 +188,11 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'extendLeases':
       // With these extensions, the longer silences still fall just after the end of some hold.
       return { kind: 'extendLeases', at, byMs: 10_000 * (step.pick % 3) };
+    case 'configure':
+    case 'prolongWait':
+      return { kind: step.kind, at, settings: settingsOf(step) };
+    case 'retireSettings':
+      return { kind: 'retireSettings', at };
     case 'members':
       return membersOf(step, at);
     case 'admin':
@@ -280,4 +285,14 @@ const proper = { seq: 'next', epoch: 'current', attempt: 1 } as const;
 function epochOf(step: Step, current: number): number {
   const { epoch } = step.isProper ? proper : step.defect;
   return { current, older: Math.max(0, current - 1), zero: 0, newer: current + 1 }[epoch];
+}
+
+function settingsOf({ pick, who, isProper }: Step): LedgerSettings {
+  return {
+    leaseMs: [5_000, 20_000, 60_000, 90_000][pick % 4]!,
+    drift: pick % 3 === 0 ? 0.2 : 0.01,
+    marginMs: pick % 5 === 0 ? 0 : 1_000,
+    allowShortLeases: !isProper,
+    borrowMarginMs: 5_000 * (1 + (who % 3)),
+  };
 }

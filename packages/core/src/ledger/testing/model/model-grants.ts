@@ -1,3 +1,4 @@
+import type { LedgerSettings } from '../../commands/commands.ts';
 import type { EndReason } from '../../contract/end-reasons.ts';
 import { usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ModelBookings } from './model-bookings.ts';
@@ -199,7 +200,12 @@ export class ModelGrants extends ModelBookings {
   }
 
   protected longestHoldMs(): number {
-    const holds = poolsOf(this.features).map((pool) => holdOf(leaseOf(pool, this.settings), this.settings));
-    return Math.max(this.baseHoldMs(), ...holds) + this.extraHoldMs();
+    const holds = [this.settings, this.earlierSettings ?? this.settings].map((one) => this.longestHoldUnder(one));
+    return Math.max(...holds) + this.extraHoldMs();
+  }
+
+  protected longestHoldUnder(settings: LedgerSettings): number {
+    const leases = poolsOf(this.features).map((pool) => leaseOf(pool, settings));
+    return holdOf(Math.max(baseLeaseOf(settings), ...leases), settings);
   }
 }

@@ -88,7 +88,7 @@ export class ModelReasons extends ModelSeats {
   /** The next known time at which more seats become available. */
   #earliest(ask: Ask): Pick<ModelDenial, 'earliestMs'> {
     const pools = this.fitting(ask);
-    const borrows = this.borrowed.map(({ pool, untilMs }) => ({ pool, untilMs: untilMs + this.borrowMarginMs }));
+    const borrows = this.borrowed.map(({ pool, untilMs, marginMs }) => ({ pool, untilMs: untilMs + marginMs }));
     const ends = [...this.lingering, ...borrows].filter((one) => pools.some(({ key }) => key === one.pool));
     const starts = pools.flatMap(({ parts }) => parts.map(startMsOf)).filter((at) => at > this.timeMs);
     const earliestMs = Math.min(...starts, ...ends.map(({ untilMs }) => untilMs));

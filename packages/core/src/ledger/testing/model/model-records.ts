@@ -103,6 +103,8 @@ export interface Borrowed {
   origin?: Origin;
   sinceMs: number;
   untilMs: number;
+  /** The borrow margin when it was borrowed. */
+  readonly marginMs: number;
   /** The license's terms when it was borrowed. */
   readonly terms: TestFeature['borrow'];
   /** Null if the seats are not shared. */

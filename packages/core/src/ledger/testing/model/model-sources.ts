@@ -22,7 +22,9 @@ import {
 export class ModelSources extends ModelPolicy {
   readonly calendar: ModelCalendar;
   features: readonly ModelFeature[];
-  readonly settings: LedgerSettings;
+  settings: LedgerSettings;
+  /** Covers each set of settings that was replaced and not retired. */
+  protected earlierSettings: LedgerSettings | undefined;
   /** The wait after forming or a recovery, from ledger version 15 on. Names that `byName` lacks have the longest. */
   protected wait: { byName: ReadonlyMap<string, number>; longestMs: number; waitedMs: number } | null = null;
   /** A cache for the license in force. */

@@ -50,6 +50,7 @@ const kindArbitrary = fc.oneof(
       'incident' as const,
     ),
   },
+  { weight: 1, arbitrary: fc.constantFrom('configure' as const, 'retireSettings' as const, 'prolongWait' as const) },
   // `opened` is more frequent than `recover`, or checkouts would be closed most of the time.
   {
     weight: 1,

@@ -171,3 +171,13 @@ function termMs(text: string | undefined): number {
 export function sum(numbers: readonly number[]): number {
   return numbers.reduce((total, one) => total + one, 0);
 }
+
+/** Settings under which no hold is shorter than under either of these. */
+export function longerOf(a: LedgerSettings, b: LedgerSettings): LedgerSettings {
+  return {
+    leaseMs: Math.max(a.leaseMs, b.leaseMs),
+    drift: Math.max(a.drift, b.drift),
+    marginMs: Math.max(a.marginMs, b.marginMs),
+    allowShortLeases: a.allowShortLeases && b.allowShortLeases,
+  };
+}

@@ -6,13 +6,18 @@ import type {
   ResetTimeCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
-import { frozenWaitVersion, lastingYieldVersion, ledgerVersions } from '../../contract/ledger-versions.ts';
+import {
+  changedSettingsVersion,
+  frozenWaitVersion,
+  lastingYieldVersion,
+  ledgerVersions,
+} from '../../contract/ledger-versions.ts';
 import { planReset } from '../../terms/reset-plan.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
 import { ModelSpellings } from './model-spellings.ts';
-import { ahead, inForce, type ModelFeature, poolsOf } from './model-terms.ts';
+import { ahead, holdOf, inForce, leaseOf, longerOf, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
   readonly id: string;
@@ -40,6 +45,8 @@ export class ReferenceModel extends ModelSpellings {
     // A second `open` does not even advance license time.
     if (command.kind === 'open') return rejected('FORMED_ALREADY');
     if (command.kind === 'waited' && this.ledgerVersion < frozenWaitVersion) return rejected('BAD_COMMAND');
+    const isOfSettings = ['configure', 'retireSettings', 'prolongWait'].includes(command.kind);
+    if (isOfSettings && this.ledgerVersion < changedSettingsVersion) return rejected('BAD_COMMAND');
     const reply = this.#run(command);
     this.trim();
     if ((this.isOpen || this.wait !== null) && !this.isYielding) this.#serveOffers();
@@ -193,6 +200,16 @@ export class ReferenceModel extends ModelSpellings {
       case 'extendLeases':
         this.leaseExtensionMs = command.byMs;
         return { kind: 'ok' };
+      case 'configure':
+        this.earlierSettings = longerOf(this.settings, this.earlierSettings ?? this.settings);
+        this.settings = command.settings;
+        return { kind: 'ok' };
+      case 'retireSettings':
+        if (!this.isYielding && !this.#hasEarlierHolds()) this.earlierSettings = undefined;
+        return { kind: 'ok' };
+      case 'prolongWait':
+        this.prolongWait(command.settings);
+        return { kind: 'ok' };
       case 'opened':
         this.isOpen = true;
         this.wait = null;
@@ -215,6 +232,15 @@ export class ReferenceModel extends ModelSpellings {
       case 'incident':
         return { kind: 'ok' };
     }
+  }
+
+  #hasEarlierHolds(): boolean {
+    const pools = poolsOf(this.features);
+    const holds = new Map(pools.map((pool) => [pool.key, holdOf(leaseOf(pool, this.settings), this.settings)]));
+    return (
+      this.held.some(({ pool, holdMs }) => holds.get(pool) !== holdMs) ||
+      this.waiting.some(({ holdMs }) => ![...holds.values()].includes(holdMs))
+    );
   }
 
   #raiseVersion(version: number): ModelReply {
@@ -257,8 +283,8 @@ export class ReferenceModel extends ModelSpellings {
       this.lingering = this.lingering.filter((one) => one !== over);
       this.refill(over.booking, over.pool, over.count);
     }
-    for (const over of this.borrowed.toSorted((a, b) => a.untilMs - b.untilMs)) {
-      if (over.untilMs + this.borrowMarginMs > this.finalTimeMs) continue;
+    for (const over of this.borrowed.toSorted((a, b) => a.untilMs + a.marginMs - (b.untilMs + b.marginMs))) {
+      if (over.untilMs + over.marginMs > this.finalTimeMs) continue;
       this.noteLapse(over);
       this.endBorrow(over);
     }
