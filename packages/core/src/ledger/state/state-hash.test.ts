@@ -51,6 +51,7 @@ describe('the state hash (I9)', () => {
         bare.settle();
         Object.assign(bare, globalsOf(state));
         bare.formerLicenseHashes = state.formerLicenseHashes;
+        bare.earlierSettings = state.earlierSettings;
         bare.openingWait = state.openingWait;
         Object.assign(bare.usage, state.usage);
         Object.assign(bare.steps, { ...state.steps, all: state.steps.all, isDueEarlier: bare.steps.isDueEarlier });
@@ -118,6 +119,7 @@ describe('the state hash (I9)', () => {
       (state) => void Object.assign(state.steps, { all: [] }),
       (state) => void Object.assign(state, { isOpen: false }),
       (state) => void Object.assign(state, { settings: { ...state.settings!, drift: 0.02 } }),
+      (state) => void Object.assign(state, { earlierSettings: { longest: state.settings, shortestHoldMs: 1 } }),
       (state) => void state.drained.add('ed25519:x'),
       (state) => void state.administrators.set('ann', { name: 'ann', key: 'ed25519:x', role: 'viewer' }),
       (state) => void state.ownActions.set('ed25519:x', 'a1'),
@@ -256,6 +258,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'borrowed',
       'booked',
       'vendorData',
+      'leaseSeconds',
       'leaseMs',
       'holdMs',
       'endsOnDisconnect',

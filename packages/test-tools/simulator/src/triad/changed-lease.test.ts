@@ -57,7 +57,7 @@ describe('a changed lease', () => {
       {
         id: 'SETTING_PENDING/lease',
         severity: 'warning',
-        text: 'The active `lease` is 2 s, which differs from the configuration (primary: 20 s, secondary-2: 20 s, secondary-3: not set).',
+        text: 'The active `lease` is 2 s, which differs from the configuration (primary: 20 s, secondary-1: 20 s, secondary-2: not set).',
       },
     ]);
     await configure(cluster, { leaseMs: longMs });
