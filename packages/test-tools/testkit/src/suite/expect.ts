@@ -4,6 +4,8 @@ export interface Expectation {
   toBe(expected: unknown): void;
   /** Deep equality. A property that is `undefined` counts as absent. */
   toEqual(expected: unknown): void;
+  toMatch(expected: RegExp): void;
+  toContain(expected: string): void;
   toBeUndefined(): void;
   toBeDefined(): void;
   toBeGreaterThanOrEqual(expected: number): void;
@@ -18,6 +20,8 @@ export function expect(actual: unknown): Expectation {
   return {
     toBe: (expected) => check(Object.is(actual, expected), 'to be', expected),
     toEqual: (expected) => check(isAlike(actual, expected), 'to equal', expected),
+    toMatch: (expected) => check(typeof actual === 'string' && expected.test(actual), 'to match', String(expected)),
+    toContain: (expected) => check(typeof actual === 'string' && actual.includes(expected), 'to contain', expected),
     toBeUndefined: () => check(actual === undefined, 'to be', undefined),
     toBeDefined: () => check(actual !== undefined, 'not to be', undefined),
     toBeGreaterThanOrEqual: (expected) => check(Number(actual) >= expected, 'to be at least', expected),

@@ -39,7 +39,17 @@ export function closeEventCases({ cases: { describe, it }, withWorld }: CaseCont
           expect(calls).toEqual({ second: 1, fromWithin: 1, late: 1 });
           expect(pair.dialed.reasons.length).toBe(1);
           expect(pair.dialed.lateFrames).toBe(0);
-          expect(reason.message.length).toBeGreaterThanOrEqual(10);
+        }),
+      );
+
+    for (const [name, end] of Object.entries(ends))
+      it(
+        `has a message that is not blank: ${name}`,
+        'One sentence for the log.',
+        withWorld(async (world) => {
+          const pair = await connect(world);
+          end(pair);
+          expect((await world.run(pair.dialed.ended)).message).toMatch(/\S/);
         }),
       );
   });
@@ -81,7 +91,17 @@ export function closeEventCases({ cases: { describe, it }, withWorld }: CaseCont
           connection.setKeepAlive(true);
           connection.onFrame(() => {});
           await world.run(connection.drained());
-          expect(connection.remote.address.length).toBeGreaterThanOrEqual(1);
+        }),
+      );
+
+    for (const [name, end] of Object.entries(ends))
+      it(
+        `the remote address is still known: ${name}`,
+        'The address of the other end',
+        withWorld(async (world) => {
+          const { connection, ended } = (await end(world)).dialed;
+          await world.run(ended);
+          expect(connection.remote.address).toMatch(/\S/);
         }),
       );
 

@@ -33,7 +33,7 @@ export function dialCases({ cases: { describe, it }, capabilities, withWorld }: 
 
     const refused = capabilities.seesRefusal ? 'DIAL_REFUSED' : 'DIAL_FAILED';
     it(
-      `is refused where nobody listens: ${refused}, worth a retry, naming the address`,
+      `is refused where nobody listens: ${refused}, worth a retry`,
       capabilities.seesRefusal
         ? '`DIAL_REFUSED`: connection refused. Retryable.'
         : '`DIAL_FAILED`: any other failure. Retryable.',
@@ -41,12 +41,18 @@ export function dialCases({ cases: { describe, it }, capabilities, withWorld }: 
         const { listener } = await accept(world);
         await world.run(listener.close());
         const dial = world.dialer({}).dial(listener.address);
-        const message = dial.then(
-          () => '',
-          (error: unknown) => String(error),
-        );
         expect(await world.run(refusal(dial))).toBe(`${refused} (retryable)`);
-        expect((await message).includes(listener.address)).toBe(true);
+      }),
+    );
+
+    it(
+      'names the address in the error of a refused connection',
+      '`dial` and `listen` reject with a `LicError` that names the address',
+      withWorld(async (world) => {
+        const { listener } = await accept(world);
+        await world.run(listener.close());
+        const dial = world.dialer({}).dial(listener.address);
+        expect(await world.run(dial.then(() => 'no error', String))).toContain(listener.address);
       }),
     );
 

@@ -39,17 +39,22 @@ export function listenCases({ cases: { describe, it }, capabilities, withWorld }
     );
 
     it(
-      'on a taken address is LISTEN_FAILED, and names it',
+      'on a taken address is LISTEN_FAILED',
       '`LISTEN_FAILED`: the address is in use, or not permitted.',
       withWorld(async (world) => {
         const { listener } = await accept(world);
         const again = world.acceptor({}).listen(listener.address, { onConnection: () => {} });
-        const message = again.then(
-          () => '',
-          (error: unknown) => String(error),
-        );
         expect((await world.run(refusal(again))).replace(' (retryable)', '')).toBe('LISTEN_FAILED');
-        expect((await message).includes(listener.address)).toBe(true);
+      }),
+    );
+
+    it(
+      'names a taken address in its error',
+      '`dial` and `listen` reject with a `LicError` that names the address',
+      withWorld(async (world) => {
+        const { listener } = await accept(world);
+        const again = world.acceptor({}).listen(listener.address, { onConnection: () => {} });
+        expect(await world.run(again.then(() => 'no error', String))).toContain(listener.address);
       }),
     );
 

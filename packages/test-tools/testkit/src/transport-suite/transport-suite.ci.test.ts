@@ -4,7 +4,7 @@ import { memoryWorld } from '../memory-transport/memory-world.ts';
 import { type CollectedCase, collectCases } from '../suite/collected-cases.ts';
 import { casesWithoutMutant, missedBy } from '../suite/mutants.ts';
 import { broken } from './testing/broken-transport.ts';
-import { transportMutants } from './testing/transport-mutants.ts';
+import { closingWith, transportMutants } from './testing/transport-mutants.ts';
 import { testTransport } from './transport-suite.ts';
 import type { TransportCapabilities, TransportCapability } from './transport-world.ts';
 
@@ -39,6 +39,18 @@ async function wrongCapabilities(cases: readonly CollectedCase[]): Promise<strin
 describe('transport suite', () => {
   it('passes a wrapper that breaks nothing', async () => {
     for (const { name, run } of casesOf()) expect([name, await run()]).toEqual([name, undefined]);
+  });
+
+  it('passes a transport whose close messages are short', async () => {
+    const cases = casesOf(closingWith('Closed.')).filter(({ name }) => name.startsWith('close event'));
+    for (const { name, run } of cases) expect([name, await run()]).toEqual([name, undefined]);
+  });
+
+  it('blames a blank close message on the promise about that message, and on no other', async () => {
+    const failed: string[] = [];
+    for (const { name, promise, run } of casesOf(closingWith(' ')))
+      if (name.startsWith('close event') && (await run()) !== undefined) failed.push(promise);
+    expect([...new Set(failed)]).toEqual(['One sentence for the log.']);
   });
 
   it.each(transportMutants)('notices a transport that $deed', async (mutant) => {

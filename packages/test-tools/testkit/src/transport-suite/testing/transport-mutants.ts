@@ -420,7 +420,17 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
   {
     deed: 'does not say which address',
     broken: rethrown((error) => new LicError(error.code, 'it did not work', { retryable: error.retryable })),
-    noticedBy: ['dial is refused where nobody listens', 'listen on a taken address'],
+    noticedBy: ['dial names the address', 'listen names a taken address'],
+  },
+  {
+    deed: 'gives no message when it closes',
+    broken: closingWith(''),
+    noticedBy: ['close event has a message'],
+  },
+  {
+    deed: 'has no remote address',
+    broken: broken({ connection: (inner) => ({ remote: { ...inner.remote, address: '' } }) }),
+    noticedBy: ['after the end the remote address'],
   },
   {
     deed: 'listens somewhere else rather than not at all',
@@ -528,6 +538,13 @@ function toAll(factory: TransportFactory): TransportFactory {
       return { send: (frame) => known.map((one) => one.send(frame)).includes(true) };
     },
   })(factory);
+}
+
+/** Gives every close reason this message. */
+export function closingWith(message: string): Wrap {
+  return broken({
+    connection: (inner) => ({ onClose: (listener) => inner.onClose(({ kind }) => listener({ kind, message })) }),
+  });
 }
 
 /** Reports the close kind `from` as `to`. */
