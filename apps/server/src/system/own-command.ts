@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { isCustomBuild } from './plug-ins.ts';
 import { quoted } from './shell-words.ts';
@@ -24,14 +24,35 @@ function nodeFlags(): readonly string[] {
 /** The command that the user types to start this `lic`, for hints. */
 export function typedCommand(): string {
   if (isSingleExecutable()) return quoted(process.argv0);
-  const isThis = (path: string): boolean =>
-    existsSync(path) && realpathSync(path) === realpathSync(process.argv[1] ?? '.');
   // A checkout has this link, since npx takes seconds there.
-  if (isThis('lic')) return './lic';
-  const found = process.env['PATH']?.split(delimiter).filter((directory) => isThis(join(directory, 'lic'))) ?? [];
+  if (isThisScript('lic')) return './lic';
+  const found = process.env['PATH']?.split(delimiter).filter(hasThisCommand) ?? [];
   if (found.length === 0) return `node ${quoted(process.argv[1] ?? '')}`;
-  // npx and npm scripts add these directories for this process alone.
-  const isAdded = (directory: string): boolean =>
-    process.env['npm_config_user_agent'] !== undefined && directory.includes('node_modules');
-  return found.every(isAdded) ? 'npx --no lic' : 'lic';
+  // A package manager adds `node_modules/.bin` for this process alone.
+  const packageManager = process.env['npm_config_user_agent'];
+  if (packageManager === undefined || found.some((directory) => !directory.includes('node_modules'))) return 'lic';
+  return packageManager.startsWith('pnpm/') ? 'pnpm exec lic' : 'npx --no lic';
+}
+
+function isThisScript(path: string): boolean {
+  return existsSync(path) && realpathSync(path) === realpathSync(process.argv[1] ?? '.');
+}
+
+function hasThisCommand(directory: string): boolean {
+  const command = join(directory, 'lic');
+  return isThisScript(command) || wrappedPaths(command).some((path) => isThisScript(join(directory, path)));
+}
+
+/** A larger file is a program, such as the single executable. */
+const wrapperBytesMax = 64 * 1024;
+
+/** pnpm, and npm on Windows, install a shell script instead of a link. It names its target relative to itself. */
+function wrappedPaths(wrapper: string): readonly string[] {
+  try {
+    const stats = statSync(wrapper);
+    if (!stats.isFile() || stats.size > wrapperBytesMax) return [];
+    return readFileSync(wrapper, 'utf8').match(/(?<="\$basedir\w*\/)[^"]+/g) ?? [];
+  } catch {
+    return [];
+  }
 }
