@@ -423,6 +423,11 @@ export const transportMutants: readonly Mutant<Wrap>[] = [
     noticedBy: ['dial names the address', 'listen names a taken address'],
   },
   {
+    deed: 'has one code for every failure',
+    broken: rethrown((error) => new LicError('DIAL_FAILED', error.message, { retryable: error.retryable })),
+    noticedBy: ['dial is refused where nobody listens', 'listen on a taken address'],
+  },
+  {
     deed: 'gives no message when it closes',
     broken: closingWith(''),
     noticedBy: ['close event has a message'],
