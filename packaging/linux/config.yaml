@@ -1,3 +1,4 @@
+# yaml-language-server: $schema=/usr/share/lic/schemas/config.schema.json
 # One license server. All keys: /usr/share/doc/lic/manual/docs/reference/configuration.md
 
 # Put these two files of the vendor into /etc/lic, and remove the # before both lines.

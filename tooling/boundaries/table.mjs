@@ -210,7 +210,7 @@ export const importOrder = {
     'system',
     'keys',
     'config',
-    ['remote', 'daemon', 'test-server'],
+    ['remote', 'daemon', 'schemas', 'test-server'],
     ['jobs', 'site'],
     'cli',
   ],

@@ -60,7 +60,7 @@ export const packAllInOne = (destination) =>
   inTemporaryDirectory(async (stage) => {
     await assemble(join(stage, 'dist'));
     const server = join(stage, 'dist/node_modules/@lic/server');
-    for (const path of ['bin', 'slurm', commandScript])
+    for (const path of ['bin', 'schemas', 'slurm', commandScript])
       cpSync(join(server, path), join(stage, 'apps/server', path), { recursive: true });
     for (const name of ['LICENSE', 'THIRD-PARTY-LICENSES']) cpSync(join(server, name), join(stage, name));
     writeManual(root, stage, manualPages());

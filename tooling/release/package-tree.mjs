@@ -15,6 +15,7 @@ const layout = {
   'packaging/linux/config.yaml': 'usr/share/lic/config.yaml',
   'packaging/linux/firewalld.xml': 'usr/lib/firewalld/services/lic.xml',
   'packaging/linux/lic-agent.default': 'etc/default/lic-agent',
+  'apps/server/schemas': 'usr/share/lic/schemas',
   'apps/server/slurm': 'usr/share/lic/slurm',
   monitoring: 'usr/share/lic/monitoring',
 };

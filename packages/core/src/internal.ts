@@ -159,6 +159,7 @@ export { StaleRules } from './policy/stale-rules.ts';
 export type { UserGroup } from './policy/user-groups.ts';
 export { UserNames } from './policy/user-names.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';
+export { withoutSchemaKey } from './schema/schema-key.ts';
 export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts';
 export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';
 export { parseActionFields } from './usage/action-fields.ts';

@@ -254,6 +254,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           free: z.string().optional(),
           user: z.string().optional(),
           changesLeft: z.number(),
+          changed: z.boolean().optional().describe('false if the seats were already assigned this way'),
         }),
     }),
     verb('admins', {

@@ -378,7 +378,7 @@ it('adds and removes an administrator, and lists the recorded actions', {
   expect((await stat(secret)).mode & 0o777).toBe(0o600);
   const asAnn = [...asStranger(), '--token-file', secret];
   expect(await lic('undrain', 'only', ...asAnn)).toMatchObject({ code: 0 });
-  const refused = await lic('policy', 'apply', await written(), '--json', ...asAnn);
+  const refused = await lic('policy', 'apply', await written('patterns: true'), '--json', ...asAnn);
   expect(JSON.parse(refused.stdout)).toMatchObject({
     code: 'UNAUTHORIZED',
     message: 'ann has the role operator, and "policyApply" needs admin.',

@@ -46,7 +46,7 @@ it('generates keys that only their owner can read, and overwrites none', async (
   const { key, publicKeyFile } = JSON.parse(made.stdout) as { key: string; publicKeyFile: string };
   expect(await readFile(publicKeyFile, 'utf8')).toBe(`${key}\n`);
   expect(await modeOf(directory.at('v', 'vendor.key'))).toBe(0o600);
-  expect(await lic('keygen', '-o', directory.at('v'))).toMatchObject({
+  expect(await lic('keygen', '-o', directory.at('v'), '--alg', 'RSA-PSS')).toMatchObject({
     code: 2,
     stderr: expect.stringContaining('never overwritten'),
   });
@@ -56,8 +56,8 @@ it('generates an identity once, and prints the same one afterwards', { tags: 'sl
   await using directory = await TemporaryDirectory.make();
   const first = JSON.parse((await lic('identity', '-o', directory.at('s'), '--json')).stdout) as { key: string };
   const again = await lic('identity', '-o', directory.at('s'), '--json');
-  expect(JSON.parse(again.stdout)).toEqual(first);
-  expect(Object.keys(first)).toEqual(['key', 'hostId', 'address']);
+  expect(JSON.parse(again.stdout)).toEqual({ ...first, changed: false });
+  expect(Object.keys(first)).toEqual(['key', 'hostId', 'address', 'changed']);
   expect((await lic('identity', '-o', directory.at('s'), '--explain')).stdout).toMatch(/machine id.*\n.*product UUID/);
   expect(first.key).toMatch(/^ed25519:[\w-]{43}$/);
   expect(await modeOf(directory.at('s', 'identity.key'))).toBe(0o600);

@@ -55,7 +55,7 @@ const emailSchema = (file: z.ZodType<string, string>) =>
       ehlo: z
         .string()
         .regex(
-          /^(?:[a-z\d][a-z\d.-]{0,252}|\[(?:IPv6:)?[a-f\d.:]{2,45}\])$/i,
+          /^(?:[A-Za-z\d][A-Za-z\d.-]{0,252}|\[(?:[Ii][Pp][Vv]6:)?[A-Fa-f\d.:]{2,45}\])$/,
           'expected a name such as lic1.example.com',
         )
         .optional()

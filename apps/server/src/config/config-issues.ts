@@ -1,4 +1,4 @@
-import { inWords } from '@lic/core/internal';
+import { inWords, withoutSchemaKey } from '@lic/core/internal';
 import { yamlProblem } from '@lic/core/internal/yaml';
 import { looksLikeSecret } from '@lic/runtime/internal/files';
 import * as z from 'zod';
@@ -12,7 +12,7 @@ type Path = readonly PropertyKey[];
 export function parseConfig<Config>(schema: z.ZodType<Config>, text: string, path: string): Config {
   let value: unknown;
   try {
-    value = parseYaml(text);
+    value = withoutSchemaKey(parseYaml(text));
   } catch (error) {
     throw usageError(`${path} ${yamlProblem(error)}`, 'CONFIG_INVALID');
   }

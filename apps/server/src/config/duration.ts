@@ -31,5 +31,5 @@ export function durationSchema(msMax = Number.MAX_SAFE_INTEGER) {
       context.addIssue({ code: 'custom', message: `${expected}${bound}` });
       return z.NEVER;
     })
-    .meta({ type: 'duration' });
+    .meta({ type: 'duration', pattern: durationPattern.source });
 }

@@ -12,7 +12,7 @@ import { makeDirectory } from '../files/make-directory.ts';
 import { readText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
 import { isKeyText } from './key-text.ts';
-import { protectKey } from './protected-key.ts';
+import { isProtected, openProtectedKey, protectKey } from './protected-key.ts';
 
 /** A key pair from a file, with the public key as text. */
 export interface KeyFile {
@@ -59,6 +59,31 @@ export async function writeNew(path: string, text: string, mode: number): Promis
   }
 }
 
+/** The files of a vendor's key pair. */
+type VendorKeyFiles = Pick<KeyFile, 'path' | 'publicKey'> & { readonly publicKeyPath: string };
+
+const vendorKeyPaths = (directory: string) => ({
+  path: join(directory, 'vendor.key'),
+  publicKeyPath: join(directory, 'vendor.pub'),
+});
+
+/** The key pair in `directory`, if {@link makeVendorKey} with the same arguments could have written it. */
+export async function presentVendorKey(
+  directory: string,
+  alg: 'Ed25519' | 'RSA-PSS',
+  askPassphrase?: () => Promise<string>,
+): Promise<VendorKeyFiles | undefined> {
+  const { path, publicKeyPath } = vendorKeyPaths(directory);
+  if (!(await isKeyFile(path)) || !(await isKeyFile(publicKeyPath))) return undefined;
+  const stored = await readText(path, fileKinds.key);
+  if (isProtected(stored) !== (askPassphrase !== undefined)) return undefined;
+  const pem = askPassphrase === undefined ? stored : await openProtectedKey(stored, await askPassphrase());
+  const { publicKey } = await privateKeyIn(path, pem);
+  const isPair = (await readVendorKey(publicKeyPath)) === publicKey;
+  const hasAlgorithm = publicKey.startsWith(alg === 'Ed25519' ? 'ed25519:' : 'rsa:');
+  return isPair && hasAlgorithm ? { path, publicKeyPath, publicKey } : undefined;
+}
+
 /**
  * Generates a vendor's key pair in `directory`: `vendor.key` (0600) and `vendor.pub`. The private key is encrypted if
  * `askPassphrase` is given.
@@ -67,8 +92,8 @@ export async function makeVendorKey(
   directory: string,
   alg: 'Ed25519' | 'RSA-PSS',
   askPassphrase?: () => Promise<string>,
-): Promise<Pick<KeyFile, 'path' | 'publicKey'> & { readonly publicKeyPath: string }> {
-  const [path, publicKeyPath] = [join(directory, 'vendor.key'), join(directory, 'vendor.pub')];
+): Promise<VendorKeyFiles> {
+  const { path, publicKeyPath } = vendorKeyPaths(directory);
   // Both paths are checked first. Otherwise a new private key could be left beside an unrelated public key.
   const taken = [path, publicKeyPath].find((one) => existsSync(one));
   if (taken !== undefined) throw neverOverwritten(taken);

@@ -116,7 +116,7 @@ describe.skipIf(process.platform !== 'linux')('output that is not written (needs
   });
 
   it.each([
-    ['keygen -o vendor', 'USAGE'],
+    ['keygen -o vendor --alg RSA-PSS', 'USAGE'],
     ['init -c lic.json --license a.lic', 'USAGE'],
     ['serve -c missing.json', 'CONFIG_INVALID'],
     ['customers --office missing', 'OFFICE_MISSING'],

@@ -1,6 +1,7 @@
 import { isLicError } from '@lic/interfaces';
 import type * as z from 'zod';
 import { type JsonProblem, parseJson } from '../json/parse-json.ts';
+import { withoutSchemaKey } from '../schema/schema-key.ts';
 import { issuesOf, type LicenseIssue, licenseInvalid, show } from './checks/issues.ts';
 import { placeholderIssues } from './checks/placeholders.ts';
 import { licenseIssues, termsIssues } from './checks/terms-checks.ts';
@@ -84,7 +85,7 @@ export const readLicense = async (text: string | Uint8Array, pause: Pause): Prom
  */
 export const parseTerms = (source: unknown): Terms => {
   const isText = typeof source === 'string' || source instanceof Uint8Array;
-  const terms = checkFields('terms', termsSchema, isText ? parseText('terms', source) : source);
+  const terms = checkFields('terms', termsSchema, withoutSchemaKey(isText ? parseText('terms', source) : source));
   refuse('terms', [...termsIssues(terms), ...placeholderIssues(terms)]);
   // A round trip through JSON drops undefined properties, which have no canonical form.
   return isText ? terms : (JSON.parse(JSON.stringify(terms)) as Terms);

@@ -10,6 +10,7 @@ export type { CustomerRow, ExcludedRow, RowProblem } from './import/customer-row
 export { exportRows } from './import/export-rows.ts';
 export { groupsOf } from './import/listed-sales.ts';
 export { type ImportPlan, planImport } from './import/plan-import.ts';
+export { catalogSchema } from './input/catalog.ts';
 export { ownKeyOrMistake } from './input/license-key.ts';
 export { faultOfOldKey, normalOldKey } from './input/old-key.ts';
 export { withPaidStart } from './issuing/first-days.ts';

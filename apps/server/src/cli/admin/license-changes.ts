@@ -73,7 +73,12 @@ async function previewAndChange(ask: Ask, wanted: Change, { dryRun, yes, json }:
     show(tried.message, tried.result);
     return 0;
   }
-  const { changeId } = tried.result;
+  const { changeId, ...facts } = tried.result;
+  // Only the result of a dry run that would change something is marked as one. The request itself would be audited.
+  if (facts['dryRun'] !== true) {
+    show(tried.message, facts);
+    return 0;
+  }
   const previewed = typeof changeId === 'string' ? { changeId } : {};
   const isAtTerminal = json !== true && process.stdin.isTTY && process.stdout.isTTY;
   const loss = yes === true ? undefined : preview && lossToConfirm(preview, request.verb === 'reload' && !isAtTerminal);

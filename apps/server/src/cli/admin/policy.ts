@@ -2,8 +2,10 @@ import type { AdminResult } from '@lic/client';
 import { plainYaml } from '@lic/core/internal/yaml';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { verbResults } from '@lic/protocol/internal/api';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
+import { withoutSchemaEntry } from '../../files/schema-entry.ts';
 import { plain, print } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
@@ -17,16 +19,26 @@ export type ExplainPolicyOptions = AdminOptions & {
   readonly product?: string;
 };
 
+/** The exit code of `--exit-code` for a difference. 1 and 2 mean that the check itself has failed. */
+const differsCode = 3;
+
 /** `lic policy check FILE`: prints the changes, and who would be denied now. */
-export async function checkPolicy(file: string, options: AdminOptions): Promise<number> {
+export async function checkPolicy(
+  file: string,
+  options: AdminOptions & { readonly exitCode?: boolean },
+): Promise<number> {
   const text = await read(file);
   return administering(options, async (ask) => {
-    printAnswer(await sendPolicy(ask, { verb: 'policyCheck', text }), options, showLines);
-    return 0;
+    const { message, result } = await sendPolicy(ask, { verb: 'policyCheck', text });
+    const differs = (await ask({ verb: 'policyShow' })).result['text'] !== text;
+    printAnswer({ message, result: { ...result, differs } }, options, showLines);
+    if (!differs || options.exitCode !== true) return 0;
+    if (options.json !== true) print('The file differs from the active policy.');
+    return differsCode;
   });
 }
 
-/** `lic policy apply FILE`. */
+/** `lic policy apply FILE`. The active policy is not sent again, so that it leaves no entry in the log. */
 export async function applyPolicy(
   file: string,
   options: AdminOptions & { readonly ifRevision?: string },
@@ -34,8 +46,16 @@ export async function applyPolicy(
   const { ifRevision } = options;
   const text = await read(file);
   return administering(options, async (ask) => {
+    const active = verbResults.policyShow.parse((await ask({ verb: 'policyShow' })).result);
+    if (active.text === text) {
+      const { result } = await sendPolicy(ask, { verb: 'policyCheck', text });
+      const message = `This policy is already active (revision ${active.revision}). Nothing has changed.`;
+      printAnswer({ message, result: { ...result, rules: active.rules?.length, changed: false } }, options, showLines);
+      return 0;
+    }
     const request = { verb: 'policyApply', text, ...(ifRevision !== undefined && { ifRevision }) } as const;
-    printAnswer(await sendPolicy(ask, request), options, showLines);
+    const { message, result } = await sendPolicy(ask, request);
+    printAnswer({ message, result: { ...result, changed: true } }, options, showLines);
     return 0;
   });
 }
@@ -76,5 +96,5 @@ async function read(file: string): Promise<string> {
   const text = await readText(file, fileKinds.policy);
   if (/^(?:INCLUDE|EXCLUDE|RESERVE|MAX|GROUP|TIMEOUT)\w*[ \t]/m.test(text) && !/\bpolicy["' ]*:/.test(text))
     throw usageError(`${file} is a FlexNet options file. Convert it with lic import flexnet-options.`);
-  return plainYaml(text);
+  return withoutSchemaEntry(plainYaml(text));
 }

@@ -106,7 +106,6 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const administrators = addCommand('admin', 'show, add and remove administrators');
   const adminCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(administrators.command(usage).description(description));
-  const loadAdministrators = () => import('../admin/administrators.ts');
   adminCommand('add <name>', 'add an administrator on all servers, and print their secret')
     .addOption(
       new Option(
@@ -118,9 +117,15 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option('--expires <duration>', "how long the administrator's access is valid, such as 90d (default: no expiry)")
     .option('-o, --out <file>', 'write the secret to this new file instead of printing it')
-    .action(runs(loadAdministrators, 'addAdministrator'));
+    .addOption(
+      new Option('--secret-file <file>', 'use the random secret in this file instead of generating one').conflicts(
+        'out',
+      ),
+    )
+    .option('--renew', 'with --secret-file: restart the period of --expires, even if the access is still valid')
+    .action(runs(() => import('../admin/add-administrator.ts'), 'addAdministrator'));
   adminCommand('list', 'list the administrators, and who is signed in').action(
-    runs(loadAdministrators, 'listAdministrators'),
+    runs(() => import('../admin/administrators.ts'), 'listAdministrators'),
   );
   adminCommand('remove <name>', 'remove an administrator from all servers').action((name, options) =>
     send({ verb: 'adminRemove', name }, options),
@@ -168,7 +173,9 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   policyCommand(
     'check <file>',
     'preview a policy: show what would change, and who would be denied if it were applied now',
-  ).action(runs(loadPolicy, 'checkPolicy'));
+  )
+    .option('--exit-code', 'exit with 3 if the file differs from the active policy')
+    .action(runs(loadPolicy, 'checkPolicy'));
   policyCommand('apply <file>', 'check a policy and apply it on all servers')
     .option(
       '--if-revision <revision>',

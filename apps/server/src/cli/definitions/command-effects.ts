@@ -99,6 +99,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   setup: made('The changes were made. To see the state of the servers, run `lic status`.'),
   init: ({ options }) =>
     `The configuration was written. To check it, run \`lic serve --check -c ${quoted(String(options['config']))}\`.`,
+  schema: 'reads',
   'site add': made("The vendor's server was configured. To see its state, run `lic status --all`."),
   'service install': made('The service is installed and running.'),
   'service uninstall': made('The service is no longer installed.'),
@@ -145,9 +146,9 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
   name: ({ args, options }) =>
     (args[1] ?? options['free']) !== undefined && 'The change was made. To see the named seats, run `lic name`.',
   'admin add': ({ name, options }) =>
-    options['out'] === undefined
+    (options['out'] ?? options['secretFile']) === undefined
       ? `The administrator ${name} was added, but the new secret is lost. To replace it, rerun the command with -o FILE. Any earlier secret for ${name} no longer works, so use another administrator's secret or a server's admin token.`
-      : `The administrator ${name} was added, and the secret is in ${options['out']}.`,
+      : `The administrator ${name} was added, and the secret is in ${options['out'] ?? options['secretFile']}.`,
   'admin list': 'reads',
   'admin remove': ({ name }) => `The administrator ${name} was removed.`,
   'admin sign-out': ({ name }) => `${name} was signed out.`,

@@ -19,6 +19,7 @@ export const commandGroups = {
     setup: 'set up and start a server with a license key',
     identity: "generate or show this server's key and host id",
     init: "create and validate a server's configuration file",
+    schema: 'print a JSON Schema for editors and validators',
     serve: 'run one license server from its configuration file',
     service: 'install and remove the Windows service',
     form: 'form a triad without waiting for the third server',

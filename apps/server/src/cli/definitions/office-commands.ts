@@ -289,6 +289,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   const commands = addCommand('office', "manage the office, which is a vendor's sales database and activation service");
   withOfficeOption(commands.command('init').description('create an office with an example catalog'))
     .requiredOption('--vendor <name>', "the vendor's name in licenses")
+    .option('--json', 'print single-line JSON')
     .action(runs(office, 'init'));
   withOfficeOption(commands.command('migrate'))
     .description('convert an office with a single journal to one journal per customer')
@@ -503,6 +504,7 @@ function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
       '--base <file>',
       'a saved copy of the catalog; --replace fails if the catalog has changed since the copy was saved',
     )
+    .option('--json', 'with --replace: print single-line JSON')
     .action(runs(() => import('../office/catalog.ts'), 'catalog'));
 
   const staff = () => import('../office/staff.ts');

@@ -1,4 +1,5 @@
-import { Option } from '@commander-js/extra-typings';
+import { Argument, Option } from '@commander-js/extra-typings';
+import { schemaKinds } from '../../files/schema-kinds.ts';
 import { services } from '../../system/services/this-system.ts';
 import type { CommandLine } from './command-line.ts';
 import { collect, ipAddress, port } from './options.ts';
@@ -69,6 +70,9 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/init.ts'), 'init'));
+  addCommand('schema', 'print the JSON Schema of a kind of file, for editors and validators')
+    .addArgument(new Argument('<kind>', 'the kind of file').choices(schemaKinds))
+    .action(runs(() => import('../servers/schema.ts'), 'printSchema'));
   addCommand('site', "run several vendors' license servers on the same machines")
     .command('add <license>')
     .description(

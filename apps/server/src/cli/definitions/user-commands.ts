@@ -5,7 +5,7 @@ import { ignoreOption, onlyOption, withAdminOptions } from './options.ts';
 const columnHelp = 'the heading of the name column, or its number if there are no headings';
 
 /** Declares `lic user`. */
-export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
+export function addUserCommands({ addCommand, runs }: CommandLine): void {
   const users = addCommand('user', 'issue, list and remove personal keys for hosted seats');
   const userCommand = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(users.command(usage).description(description));
@@ -44,5 +44,5 @@ export function addUserCommands({ addCommand, runs, send }: CommandLine): void {
         'if "on", every checkout requires a personal key, and checkouts with the shared license key are denied',
       ).choices(['on', 'off']),
     )
-    .action((state, options) => send({ verb: 'userRequire', isRequired: state === 'on' }, options));
+    .action(runs(() => import('../admin/users/require-keys.ts'), 'requireKeys'));
 }

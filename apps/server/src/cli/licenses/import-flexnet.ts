@@ -7,6 +7,7 @@ import { pluralForm } from '@lic/interfaces/internal';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
+import { addSchemaTo } from '../../schemas/schema-files.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 
@@ -80,6 +81,7 @@ async function writeTerms(path: string, all: readonly Terms[]): Promise<readonly
     await replaceFile(file, `${JSON.stringify(terms, null, 2)}\n`).catch((error: unknown) => {
       throw new LicError(errorCode(error), `Could not write the terms file ${file}: ${errorMessage(error)}`);
     });
+    await addSchemaTo('terms', file);
     files.push(file);
   }
   return files;

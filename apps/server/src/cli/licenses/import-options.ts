@@ -3,6 +3,7 @@ import { encodingNotes, type ImportedLicense, importLicense, importOptions } fro
 import { errorMessage } from '@lic/interfaces';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { plain, print, printError, writeOut } from '../../output/print.ts';
+import { addSchemaTo } from '../../schemas/schema-files.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 
@@ -26,10 +27,7 @@ export async function importFlexnetOptions(file: string, options: ImportOptionsO
     );
   const { policy } = imported;
   const notes = [...encodingNotes(read), ...imported.notes];
-  if (options.out !== undefined)
-    await writeFile(options.out, policy, { mode: 0o640 }).catch((error: unknown) => {
-      throw usageError(`Could not write the policy to ${options.out}: ${errorMessage(error)}`);
-    });
+  if (options.out !== undefined) await writePolicy(options.out, policy);
   if (options.json === true) {
     print(JSON.stringify({ policy, notes }));
     return 0;
@@ -37,6 +35,15 @@ export async function importFlexnetOptions(file: string, options: ImportOptionsO
   if (options.out === undefined) writeOut(policy);
   for (const { line, keyword, why } of notes) printError(plain(`line ${line}: ${keyword}: ${why}`));
   return 0;
+}
+
+async function writePolicy(path: string, policy: string): Promise<void> {
+  try {
+    await writeFile(path, policy, { mode: 0o640 });
+    await addSchemaTo('policy', path);
+  } catch (error) {
+    throw usageError(`Could not write the policy to ${path}: ${errorMessage(error)}`);
+  }
 }
 
 async function readLicense(file: string): Promise<ImportedLicense> {

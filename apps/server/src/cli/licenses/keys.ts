@@ -3,7 +3,13 @@ import { hostFactHashes, needsSharedLog, sharedAddresses, signLicenseWith } from
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { replaceFile } from '../../files/replace-file.ts';
-import { isKeyFile, loadOrMakeIdentity, makeVendorKey, neverOverwritten } from '../../keys/key-files.ts';
+import {
+  isKeyFile,
+  loadOrMakeIdentity,
+  makeVendorKey,
+  neverOverwritten,
+  presentVendorKey,
+} from '../../keys/key-files.ts';
 import { generateLicenseId, issuedNow, readTermsFile } from '../../keys/license-input.ts';
 import { newPassphrase } from '../../keys/passphrase.ts';
 import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
@@ -22,13 +28,16 @@ export async function keygen(options: {
   readonly json?: boolean;
 }): Promise<number> {
   const ask = options.passphrase === true ? newPassphrase : undefined;
-  const { path, publicKeyPath, publicKey } = await makeVendorKey(options.out, options.alg, ask);
+  const present = await presentVendorKey(options.out, options.alg, ask);
+  const { path, publicKeyPath, publicKey } = present ?? (await makeVendorKey(options.out, options.alg, ask));
+  const changed = present === undefined;
   if (ask === undefined && process.env['LIC_KEY_PASSPHRASE'])
     printError('Note: The private key has no passphrase. LIC_KEY_PASSPHRASE is used only with --passphrase.');
   if (options.json === true) {
-    print(JSON.stringify({ key: publicKey, privateKeyFile: path, publicKeyFile: publicKeyPath }));
+    print(JSON.stringify({ key: publicKey, privateKeyFile: path, publicKeyFile: publicKeyPath, changed }));
     return 0;
   }
+  if (!changed) printError('Note: This key pair already exists. No new key was generated.');
   print(`Private key  ${path}  (keep it secret: it can sign licenses)`);
   print(`Public key   ${publicKeyPath}  (compile it into your product)`);
   print(publicKey);
@@ -50,7 +59,7 @@ export async function identity(options: {
   if (options.json === true) {
     const facts =
       options.explain === true ? { facts: hostFactHashes(hostFacts), removable: removableHashes(hostFacts) } : {};
-    print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts }));
+    print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts, changed: isNew }));
     return 0;
   }
   print(`${isNew ? 'Generated' : 'Found'} ${path}. Send these lines to the vendor:`);

@@ -2,29 +2,42 @@ import { join } from 'node:path';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import { Office, OfficeDirectory } from '@lic/vendor';
 import { plain, print, printError } from '../../output/print.ts';
+import { addSchemaTo } from '../../schemas/schema-files.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { type OfficeOptions, openOffice, openStore } from './open-office.ts';
 import { assertNotService, openStaffApi } from './staff-api.ts';
 
 /** `lic office init --vendor NAME`. */
-export async function init({ office, vendor }: OfficeOptions & { readonly vendor: string }): Promise<number> {
+export async function init(
+  options: OfficeOptions & { readonly vendor: string; readonly json?: boolean },
+): Promise<number> {
+  const { office, vendor, json } = options;
   assertNotService(office, 'init');
   await using store = await openStore(office);
-  if (!(store instanceof OfficeDirectory)) {
-    await Office.create(store, { vendor });
+  const isDirectory = store instanceof OfficeDirectory;
+  // Without a usable catalog, the creation either succeeds or says what is in its way.
+  const present = await new Office(store).catalog().catch(() => undefined);
+  const changed = present?.vendor !== vendor;
+  if (changed) await Office.create(isDirectory ? office : store, { vendor });
+  if (changed && isDirectory) await addSchemaTo('catalog', join(office, 'catalog.yaml'));
+  if (json === true) print(JSON.stringify({ ok: true, vendor, changed }));
+  else if (!changed) print(plain(`${store.name} already is the office of ${vendor}. Nothing has changed.`));
+  else if (isDirectory) printFirstSteps(office);
+  else {
     print(`Created an office in ${store.name}. To describe your products, edit the output of lic office catalog,`);
     print(
       'and pass it to lic office catalog --replace FILE. The first sale requires --secret FILE and creates that file.',
     );
-    return 0;
   }
-  await Office.create(office, { vendor });
+  return 0;
+}
+
+function printFirstSteps(office: string): void {
   print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a trial or sell a key:`);
   const where = office === (process.env['LIC_OFFICE']?.trim() || '.') ? '' : ` --office ${quoted(office)}`;
   print(`\n  ${typedCommand()} issue trial --product studio=1 --trial 30d -k KEY_FILE -o trial.lic${where}`);
   print(`  ${typedCommand()} sell CUSTOMER --product studio=25 --for 1y${where}`);
-  return 0;
 }
 
 /** `lic office migrate`. */

@@ -9,13 +9,15 @@ import { typedCommand } from '../../system/own-command.ts';
 export async function init(options: DraftOptions & { readonly json?: boolean }): Promise<number> {
   using questions = new Questions(process.stdin);
   const { config, json = false } = options;
-  const { name, servers, yaml, licenseText, vendorKey } = await draftConfig(options, questions);
-  const written = await checkAndWrite({ config, yaml, licenseText }, options);
+  const { name, servers, yaml, licenseText, vendorKey, isRepeat } = await draftConfig(options, questions);
+  const written = await checkAndWrite({ config, yaml, licenseText, isRepeat }, options);
   if (written === undefined) return 2;
-  const { license, findings } = written;
+  const { license, findings, changed } = written;
 
   const next = startCommand(config);
-  if (json) print(JSON.stringify({ ok: true, server: name, config, license, next, findings }));
+  if (json) print(JSON.stringify({ ok: true, server: name, config, license, next, findings, changed }));
+  else if (!changed)
+    print(`${config} already configures ${name}. Nothing has changed. To start the server, run:\n\n  ${next}`);
   else {
     print(`\nWrote ${config} and ${license}. Start ${name} with:\n\n  ${next}\n\n${openingDelayNote}`);
     print(servers.length > 1 ? 'Do the same on the other servers. Then, from any machine:' : 'Then, from any machine:');

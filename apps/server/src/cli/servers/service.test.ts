@@ -41,7 +41,12 @@ describe('lic service install', () => {
     expect(stdout).toMatch(/Open the ports.*The service lic is running.*To see its log/s);
     expect(service.state).toBe('running');
     expect((await printedBy(() => installService({}))).stdout).toContain('was already running');
-    expect(await resultOf(installService)).toMatchObject({ ok: true, service: 'lic', wasRunning: true });
+    expect(await resultOf(installService)).toMatchObject({
+      ok: true,
+      service: 'lic',
+      wasRunning: true,
+      changed: false,
+    });
   });
 
   it.each([
@@ -74,5 +79,10 @@ it('lic service uninstall keeps keys and data, and can be repeated', async () =>
   expect((await printedBy(() => uninstallService({}))).stdout).toContain(`remain in ${service.home.path}.`);
   expect([service.state, await files()]).toEqual(['absent', before]);
   expect((await printedBy(() => uninstallService({}))).stdout).toContain('is not installed');
-  expect(await resultOf(uninstallService)).toMatchObject({ ok: true, service: 'lic', wasInstalled: false });
+  expect(await resultOf(uninstallService)).toMatchObject({
+    ok: true,
+    service: 'lic',
+    wasInstalled: false,
+    changed: false,
+  });
 });

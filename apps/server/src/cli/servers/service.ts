@@ -29,7 +29,8 @@ export async function installService(options: ServiceOptions): Promise<number> {
   startService(path, config);
   const findings = await checkFirewall(config.listen);
   if (options.json === true) {
-    print(JSON.stringify({ ok: true, service: name, config: path, wasRunning: before === 'running', findings }));
+    const wasRunning = before === 'running';
+    print(JSON.stringify({ ok: true, service: name, config: path, wasRunning, changed: !wasRunning, findings }));
     return 0;
   }
   printFindings(findings);
@@ -43,7 +44,8 @@ export async function uninstallService(options: ServiceOptions): Promise<number>
   const { path, name } = chosenService(options, 'disable');
   const wasInstalled = services.state(path) !== 'absent';
   services.uninstall(path);
-  if (options.json === true) print(JSON.stringify({ ok: true, service: name, config: path, wasInstalled }));
+  if (options.json === true)
+    print(JSON.stringify({ ok: true, service: name, config: path, wasInstalled, changed: wasInstalled }));
   else if (wasInstalled) print(plain(`Removed the service ${name}. Its keys and data remain in ${dirname(path)}.`));
   else print(`The service ${name} is not installed.`);
   return 0;

@@ -35,10 +35,13 @@ export async function siteAdd(license: string, options: SiteAddOptions): Promise
   const added = await configure(given, { ...options, data: options.data && resolve(options.data) });
   if (added === undefined) return 2;
   const { path, server, servers, takenOver, isAgreed, findings } = added;
+  const wasRunning = !added.changed && services.state(path) === 'running';
   const service = options.start ? await tryToStart(path) : 'skipped';
+  const changed = added.changed || (service === 'started' && !wasRunning);
   const next = service === 'started' ? undefined : startCommand(path);
   if (options.json === true)
-    print(JSON.stringify({ ok: true, server, config: path, servers, takenOver, isAgreed, next, findings }));
+    print(JSON.stringify({ ok: true, server, config: path, servers, takenOver, isAgreed, next, findings, changed }));
+  else if (!changed) print(plain(`${path} already configures ${server}. Nothing has changed.`));
   else for (const line of stepsAfter(added, given.license.vendor, next)) print(plain(line));
   return service === 'failed' ? 1 : 0;
 }
@@ -75,12 +78,13 @@ function stepsAfter(draft: Awaited<ReturnType<typeof draftVendor>>, vendor: stri
   const all = servers.flatMap(({ addresses }) => addresses);
   const ports = [...new Set(all.map(portIn))].join(', ');
   const consoles = all.filter((address) => address.startsWith('wss:')).map((one) => `https${one.slice(3)}/`);
+  const withSettings = takenOver.length === 0 ? '' : `, with the site's settings ${takenOver.join(', ')}`;
   const elsewhere = isAgreed
     ? 'Run the same command on each of the remaining machines.'
     : `Could not query all machines for free ports, so run the command on the others with --servers ${list}`;
   return [
     '',
-    `Wrote ${path}${takenOver.length === 0 ? '' : `, with the site's settings ${takenOver.join(', ')}`}.`,
+    draft.isRepeat ? `${path} was not changed.` : `Wrote ${path}${withSettings}.`,
     next === undefined ? `Started ${server}.` : `Start ${server} with: ${next}`,
     openingDelayNote,
     '',

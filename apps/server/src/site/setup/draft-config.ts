@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dirname, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
 import { checkServerIdentity, type License, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
@@ -12,12 +12,14 @@ import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
 import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenseFile } from '../../keys/license-input.ts';
+import { schemaComment } from '../../schemas/schema-files.ts';
 import { services } from '../../system/services/this-system.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { backupHeadIn } from '../backup/backup-file.ts';
 import { listenAddresses } from './address-families.ts';
 import type { Questions } from './questions.ts';
+import { assertRepeated } from './repeated-setup.ts';
 import { addressServers } from './server-addresses.ts';
 
 /** The options of `lic init` that decide what is written. */
@@ -41,7 +43,11 @@ const existingSchema = z.looseObject({ identity: z.string().optional(), data: z.
 /** Builds the texts of a server's configuration and license file. Other keys of an existing configuration are kept. */
 export async function draftConfig(options: DraftOptions, questions: Questions, given?: GivenLicense) {
   const path = resolve(options.config);
-  const existing = await readExisting(options);
+  const existing = await readExisting(options.config);
+  // A configuration without a license is a sample, such as the one that the packages install.
+  const isRepeat = 'license' in existing && options.force !== true;
+  if (isRepeat && options.license === undefined)
+    throw usageError(`${options.config} already configures a server. Edit it, or replace it with --force.`);
   const asWritten = (typed: string | undefined): string | undefined => {
     if (typed === undefined) return undefined;
     const relativePath = relative(dirname(path), typed);
@@ -67,17 +73,19 @@ export async function draftConfig(options: DraftOptions, questions: Questions, g
     listen: await listenAddresses(servers.find(({ name }) => name === own.name)?.addresses ?? [], options.bind),
     servers,
   };
+  const licensePath = join(dirname(options.config), licenseName);
+  if (isRepeat) await assertRepeated({ config: options.config, existing, wanted: written, licensePath, licenseText });
   const kept = Object.entries(existing).filter(([key]) => !(key in written));
-  return { name: own.name, servers, licenseText, vendorKey, yaml: yamlOf({ ...written, ...Object.fromEntries(kept) }) };
+  const yaml = yamlOf({ ...written, ...Object.fromEntries(kept) }, path);
+  return { name: own.name, servers, licenseText, vendorKey, yaml, isRepeat };
 }
 
-/** A configuration without a license is a sample, such as the one that the packages install. */
-async function readExisting({ config, force }: DraftOptions): Promise<z.infer<typeof existingSchema>> {
+/** The keys of a configuration, or none if there is no file. Throws `CONFIG_INVALID` for a file of another kind. */
+export async function readExisting(config: string): Promise<z.infer<typeof existingSchema>> {
   if (!existsSync(config)) return {};
   const text = await readText(config, fileKinds.configuration);
-  let existing: z.infer<typeof existingSchema>;
   try {
-    existing = parseBySchema(existingSchema, parseYaml(text) ?? {});
+    return parseBySchema(existingSchema, parseYaml(text) ?? {});
   } catch (error) {
     const why = errorMessage(error);
     throw usageError(
@@ -85,9 +93,6 @@ async function readExisting({ config, force }: DraftOptions): Promise<z.infer<ty
       'CONFIG_INVALID',
     );
   }
-  if ('license' in existing && force !== true)
-    throw usageError(`${config} already configures a server. Edit it, or replace it with --force.`);
-  return existing;
 }
 
 function identityAt(path: string) {
@@ -134,8 +139,8 @@ export async function askForLicense(
   });
 }
 
-/** The text of a configuration. */
-export function yamlOf(config: object): string {
+/** The text of the configuration at `path`. */
+export function yamlOf(config: object, path: string): string {
   const document = new Document(config);
   document.commentBefore = ' After a change, check this file with: lic serve --check -c FILE';
   visit(document, {
@@ -143,5 +148,5 @@ export function yamlOf(config: object): string {
       list.flow = list.items.every(isScalar);
     },
   });
-  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+  return schemaComment('config', path) + document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }

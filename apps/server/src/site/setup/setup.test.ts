@@ -64,7 +64,7 @@ describe('lic init', () => {
   }, async () => {
     await writeFile(config, '#license: acme.lic\ndata: elsewhere\nlogLevel: warn\n', { mode: 0o600 });
     expect((await site.init(2)).code).toBe(0);
-    expect(await site.init(2)).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') });
+    expect(await site.init(2, '--no-web')).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') });
     expect((await site.init(2, '--force')).code).toBe(0);
     expect(await readServerConfig(config)).toMatchObject({ data: site.at(2, 'elsewhere'), logLevel: 'warn' });
     expect(await modeOf(config)).toBe(0o600);

@@ -1,4 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
 import { parseServerConfig } from '../../config/server-config.ts';
@@ -7,6 +8,7 @@ import { replaceFile } from '../../files/replace-file.ts';
 import { readPrivateKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { print, printError } from '../../output/print.ts';
+import { writeSchemaFor } from '../../schemas/schema-files.ts';
 import { prepareDirectory } from '../../system/services/standard-place.ts';
 import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -20,6 +22,8 @@ export interface ServerFiles {
   readonly config: string;
   readonly yaml: string;
   readonly licenseText: string;
+  /** An earlier run has written the files, so they stay as they are. */
+  readonly isRepeat?: boolean;
   /** A key to check, and to copy to the configuration's `identity`. */
   readonly identityFrom?: string;
   /** The mode of a new configuration. */
@@ -33,14 +37,21 @@ interface WriteOptions {
   readonly advice?: string;
 }
 
+interface Written {
+  readonly license: string;
+  readonly findings: readonly Finding[];
+  readonly changed: boolean;
+}
+
 const forceAdvice = 'Fix the errors, or use --force to write the configuration anyway.';
 
 /** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
 export async function checkAndWrite(
-  { config, yaml, licenseText, identityFrom, mode }: ServerFiles,
+  { config, yaml, licenseText, isRepeat, identityFrom, mode }: ServerFiles,
   { force = false, json = false, advice = forceAdvice }: WriteOptions,
-): Promise<{ readonly license: string; readonly findings: readonly Finding[] } | undefined> {
+): Promise<Written | undefined> {
   const license = join(dirname(config), licenseName);
+  if (isRepeat === true) return { license, findings: [], changed: false };
   if (!force && existsSync(license) && (await readLicenses([license])).trim() !== licenseText.trim())
     throw usageError(`${license} contains a different license. Move it away, or replace it with --force.`);
 
@@ -54,11 +65,17 @@ export async function checkAndWrite(
     return undefined;
   }
   prepareDirectory(dirname(config));
+  const changed = !(await hasText(config, yaml)) || !(await hasText(license, licenseText));
   await write(license, licenseText);
   if (identityFrom !== undefined)
     await write(parsed.identity, (await readPrivateKey(identityFrom)).privateKeyPem, 0o600);
+  await writeSchemaFor('config', config);
   await write(config, yaml, mode);
-  return { license, findings };
+  return { license, findings, changed };
+}
+
+async function hasText(path: string, text: string): Promise<boolean> {
+  return (await readFile(path, 'utf8').catch(() => undefined)) === text;
 }
 
 /** A file that is replaced keeps its mode, since a configuration may have passwords. */

@@ -118,7 +118,8 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
     expect(await modeOf(config.identity)).toBe(0o600);
     expect(await readFile(first, 'utf8')).toBe(before);
-    expect((await add()).stderr).toContain('already exists');
+    expect(JSON.parse((await add('--json')).stdout)).toMatchObject({ ok: true, changed: false });
+    expect((await add('--data', site.at(1, 'other'))).stderr).toContain('with other values for: data.');
     expect((await add('--name', 'twice')).stderr).toContain('already has a license server for globex');
   });
 

@@ -17,7 +17,8 @@ import { services } from '../../system/services/this-system.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { listenAddresses, wildcardFor } from '../setup/address-families.ts';
 import { isTaken } from '../setup/check-network.ts';
-import { type GivenLicense, licenseName, yamlOf } from '../setup/draft-config.ts';
+import { type GivenLicense, licenseName, readExisting, yamlOf } from '../setup/draft-config.ts';
+import { assertRepeated } from '../setup/repeated-setup.ts';
 import { addressServers } from '../setup/server-addresses.ts';
 import { chooseAddresses, isTriadOf } from './choose-addresses.ts';
 import { sharedSettings } from './shared-settings.ts';
@@ -36,12 +37,14 @@ export interface VendorOptions {
  *
  * @param first The absolute path of the first vendor's configuration.
  */
-export async function draftVendor(first: string, { license, vendorKey }: GivenLicense, options: VendorOptions) {
+export async function draftVendor(first: string, given: GivenLicense, options: VendorOptions) {
+  const { license, licenseText, vendorKey } = given;
   const site = await readServerConfig(first);
   const directory = directoryOf(first, license.vendor, options.name);
   const path = join(directory, vendorConfigName);
   const local = await siteMembers(first, first);
-  if (existsSync(path) && options.force !== true)
+  const isRepeat = existsSync(path) && options.force !== true;
+  if (isRepeat && !local.some((member) => isTriadOf(license, member)))
     throw usageError(`${path} already exists. Replace it with --force, or choose another --name.`);
   if (!existsSync(path) && local.some((member) => isTriadOf(license, member)))
     throw usageError(
@@ -63,7 +66,7 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
   );
   const shared = sharedSettings(await readText(first, fileKinds.configuration), first);
   const bound = boundHost(site);
-  const yaml = yamlOf({
+  const wanted = {
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: 'identity.key',
@@ -74,10 +77,12 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     ),
     servers,
     site: { first: relative(directory, first) },
-    ...shared,
-    ...((await holdsUpgrade(path)) && { holdUpgrade: true }),
-  });
-  return { path, yaml, identityFrom, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
+  };
+  const licensePath = join(directory, licenseName);
+  if (isRepeat)
+    await assertRepeated({ config: path, existing: await readExisting(path), wanted, licensePath, licenseText });
+  const yaml = yamlOf({ ...wanted, ...shared, ...((await holdsUpgrade(path)) && { holdUpgrade: true }) }, path);
+  return { path, yaml, isRepeat, identityFrom, server: own.name, servers, isAgreed, takenOver: Object.keys(shared) };
 }
 
 /** Replacing a configuration must not finalize its upgrade, which can't be undone. Its other keys may be invalid. */

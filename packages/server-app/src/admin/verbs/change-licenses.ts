@@ -62,7 +62,8 @@ export function changeLicenses(
   const change = async (): Promise<OutcomeOf<'reload'>> => {
     const { term } = consensus.status();
     // A new leader may not have applied its predecessor's last change. A plain reload does not depend on that change.
-    if (request.verb !== 'reload' || request.changeId !== undefined) await consensus.readBarrier();
+    const isPlainReload = request.verb === 'reload' && request.changeId === undefined && request.dryRun !== true;
+    if (!isPlainReload) await consensus.readBarrier();
     return carryOut(context, request, { ...(await plan()), term });
   };
   return licenseChanges.run(change);

@@ -1,6 +1,6 @@
-import type { NamedSeatView } from '@lic/core';
+import type { Ledger, NamedSeatView } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { spellingsOf } from './same-user.ts';
+import { spellingsOf, userKeyIn } from './same-user.ts';
 import type { Verb } from './verbs.ts';
 
 /** Named seats that one answer lists. */
@@ -42,7 +42,9 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
     ...(free === undefined ? {} : { free }),
     ...(user === undefined ? {} : { user }),
   };
+  const seatsBefore = seatsHeldBy(ledger, feature, [user, free]);
   await commit({ kind: 'name', ...asked });
+  const changed = seatsHeldBy(ledger, feature, [user, free]) !== seatsBefore;
   const pools = ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
   const changesLeft = pools.reduce((sum, { named }) => sum + named!.changesLeft, 0);
   const isTaken = free !== undefined && (user === undefined || !spellingsOf(ledger, user)(free));
@@ -58,5 +60,16 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
     user === undefined
       ? vacant
       : `${user} has a seat of "${feature}"${!isTaken ? '' : ", available at the latest after the previous user's reclaim timeout"}.`;
-  return { message: [taken, given].filter((text) => text !== '').join(' '), result: { ...asked, changesLeft } };
+  const message = [taken, given].filter((text) => text !== '').join(' ');
+  return { message, result: { ...asked, changesLeft, changed } };
 };
+
+/** The named seats of a feature that these users own, as a text to compare. */
+function seatsHeldBy(ledger: Ledger, feature: string, users: readonly (string | undefined)[]): string {
+  const keys = users.flatMap((user) => (user === undefined ? [] : userKeyIn(ledger, user)));
+  const held: string[] = [];
+  for (const seat of ledger.namedSeats())
+    if (seat.feature === feature && seat.isFree !== true && keys.includes(userKeyIn(ledger, seat.user)))
+      held.push(`${seat.version} ${seat.user}`);
+  return held.join('\n');
+}

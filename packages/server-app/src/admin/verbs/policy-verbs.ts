@@ -83,7 +83,9 @@ function assertRevision(inForce: string | undefined, expected: string, text: str
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'POLICY_CHANGED', revision } });
 }
 
-export const policyShow: Verb<'policyShow'> = async ({ ledger }) => {
+export const policyShow: Verb<'policyShow'> = async ({ ledger, consensus }) => {
+  // `lic policy apply` skips a policy that this answer shows as active, so it must not be stale.
+  await consensus.readBarrier();
   const policy = ledger.policy();
   const revision = revisionOf(policy?.text);
   if (policy === null)

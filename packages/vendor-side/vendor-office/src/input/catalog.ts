@@ -5,6 +5,7 @@ import {
   licenseLimits,
   licenseServerSchema,
   termsSchema,
+  withoutSchemaKey,
 } from '@lic/core/internal';
 import { parseYaml, yamlProblem } from '@lic/core/internal/yaml';
 import { errorMessage, LicError } from '@lic/interfaces';
@@ -63,7 +64,8 @@ const hostingAddressSchema = z
 /** The fewest early moves that a share of the machines gives. */
 const sharedMovesMin = 2;
 
-const catalogSchema = z.strictObject({
+/** The content of `catalog.yaml`. */
+export const catalogSchema = z.strictObject({
   /** The vendor's name, which appears in its licenses. */
   vendor: nameSchema,
   /** Whether a new customer's servers are bound to their machines. */
@@ -154,7 +156,7 @@ export function parseCatalog(text: string, path: string): Catalog {
       throw new LicError('CATALOG_INVALID', `${subject} ${problemOf(cause).trimEnd()}`, { cause });
     }
   };
-  const value = refusing(yamlProblem, () => parseYaml(text));
+  const value = refusing(yamlProblem, () => withoutSchemaKey(parseYaml(text)));
   const catalog = checkInput(catalogSchema, value, { code: 'CATALOG_INVALID', subject });
   for (const [name, product] of Object.entries(catalog.products)) {
     const features = product.features.map((feature) => ({ ...feature, expiresAt: '9999-12-31' }));

@@ -11,7 +11,8 @@ import { isOutcomeUnknown } from '../../../remote/requests.ts';
 import { untilInterrupted } from '../../../system/interrupted.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { type AdminOptions, type Ask, administering, printAnswer } from '../admin.ts';
-import { validityOf } from '../administrators.ts';
+import { validityOf } from '../validity.ts';
+import { isIssuedIn } from './issued-key.ts';
 import { assertNoStaffOptions, readStaffFile, type StaffOptions } from './staff-file.ts';
 import { askingUsers, keysText, withProgress } from './user-requests.ts';
 
@@ -26,15 +27,20 @@ type AddUsersOptions = AdminOptions &
 
 /** `lic user add`: generates secrets, and sends the server only their public keys. */
 export async function addUsers(user: string | undefined, options: AddUsersOptions): Promise<number> {
-  const { job, replace, expires } = options;
+  const { job, replace, expires, out } = options;
   const terms = { ...(job && { isJob: true }), ...(replace && { replace }), ...validityOf(expires) };
   const names = await namesOf(user, options);
   return administering(options, async (ask) => {
+    if (user !== undefined && out !== undefined && (await isIssuedIn(out, { ask: askingUsers(ask), user, terms }))) {
+      const message = `${user} already has the personal key in ${out}. Nothing has changed.`;
+      printAnswer({ message, result: { added: [], changed: false } }, options, () => {});
+      return 0;
+    }
     const keys = await prepareKeys({ ask: askingUsers(ask), random: (bytes) => runtime.random(bytes) }, names, terms);
     const { issued, until } = await saveAndIssue(ask, keys, { terms, options });
     const summary = user === undefined ? summaryOfList(issued, names) : summaryOfUser(user, issued);
     const expiry = until === undefined ? '' : ` It expires on ${momentText(until)}.`;
-    const result = { added: issued.map(({ name }) => name), until };
+    const result = { added: issued.map(({ name }) => name), until, changed: issued.length > 0 };
     printAnswer({ message: `${summary}${expiry}`, result }, options, () => showKeys(issued, options));
     return 0;
   });

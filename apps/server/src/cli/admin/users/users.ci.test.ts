@@ -161,3 +161,17 @@ it('issues no key for a marked row, and removes its key only on request', async 
   expect((await user('remove', '--except', list, '--only', 'Enabled=True')).stderr).toContain('1 "False"');
   expect(await namesWithKeys()).toEqual(['ann']);
 });
+
+it('a repeated lic user add or lic user require changes nothing, and other input is refused', async () => {
+  const changes = async (...args: readonly string[]): Promise<unknown> =>
+    (JSON.parse((await user(...args, '--json')).stdout) as { changed?: boolean }).changed;
+  const ann = ['add', 'ann', '--expires', '90d', '-o', at('ann.key')];
+  expect(await changes(...ann)).toBe(true);
+  const key = await readFile(at('ann.key'), 'utf8');
+  expect(await changes(...ann)).toBe(false);
+  expect(await changes('add', 'ben', '--expires', '90d', '-o', at('ben.key'))).toBe(true);
+  for (const other of [['--job'], ['--replace'], ['--expires', '1d'], ['-o', at('ben.key')]])
+    expect([other, (await user(...ann, ...other)).code]).not.toEqual([other, 0]);
+  expect(await readFile(at('ann.key'), 'utf8')).toBe(key);
+  expect([await changes('require', 'on'), await changes('require', 'on')]).toEqual([true, false]);
+});
