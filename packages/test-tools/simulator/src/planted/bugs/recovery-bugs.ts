@@ -57,8 +57,8 @@ export const recoveryBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${ledger}/terms/begin-wait.ts`,
-        find: 'const { openingWait: running, leases, rivals } = state;',
-        replace: 'const { leases, rivals } = state;\n  const running = undefined;',
+        find: 'const { openingWait: running, leases, rivals, earlierSettings } = state;',
+        replace: 'const { leases, rivals, earlierSettings } = state;\n  const running = undefined;',
       },
     ],
   },
