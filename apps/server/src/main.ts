@@ -12,7 +12,7 @@ import { argumentsForName, withLongOptions } from './cli/definitions/other-names
 import { buildProgram } from './cli/definitions/program.ts';
 import { withPriority } from './output/journal.ts';
 import { jsonError } from './output/json-error.ts';
-import { outputFailure, outputWrites, plain, print, printAsLog, printError, style } from './output/print.ts';
+import { outputFailure, outputWrites, plain, printAsLog, printError, printResult, style } from './output/print.ts';
 import { survivesHangUps } from './system/hang-up.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
@@ -50,7 +50,9 @@ export async function run(args: readonly string[], plugIns?: PlugIns): Promise<n
     const isJson = command === undefined ? asksForJson(args) : 'json' in command.opts();
     // A result is one line, so a command that has printed its own gets no second one.
     if (isJson && outputWrites() === writesBefore)
-      print(jsonError(error instanceof CommanderError ? usageError(error.message.replace(/^error: /, '')) : error));
+      printResult(
+        jsonError(error instanceof CommanderError ? usageError(error.message.replace(/^error: /, '')) : error),
+      );
   }
   const failure = await outputFailure();
   if (failure === undefined) return exitCode;

@@ -14,6 +14,7 @@ type Outputs = Partial<Record<'stdout' | 'stderr', LineBuffer>>;
 
 let background: Outputs | undefined;
 let isLog = false;
+let isProgress = false;
 /** The first failed write to standard output. */
 let failure: WriteFailure | undefined;
 let writes = 0;
@@ -26,6 +27,11 @@ export function printInBackground(): void {
 /** From now on standard output is a log: a failed write causes only a warning, and later lines are tried again. */
 export function printAsLog(): void {
   isLog = true;
+}
+
+/** From now on {@link print} writes to standard error, so that standard output has only what {@link printResult} writes. */
+export function printAsProgress(): void {
+  isProgress = true;
 }
 
 /** The number of writes to standard output so far. */
@@ -88,6 +94,11 @@ export function writeError(text: string): void {
 }
 
 export function print(line: string): void {
+  if (isProgress) printError(line);
+  else printResult(line);
+}
+
+export function printResult(line: string): void {
   writeOut(`${visible(line)}\n`);
 }
 

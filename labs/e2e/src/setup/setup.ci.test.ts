@@ -109,10 +109,17 @@ it('writes a request without a way to the vendor, and finishes with the answer',
 
   expect(await runLic([...single(key), '--answer', request])).toMatchObject(failure(2, 'is not the answer'));
   expect((await runLic([...single(key, 'other'), '--answer', answer])).code).not.toBe(0);
-  await using server = new LicProcess(...single(key), '--answer', answer);
-  await server.line(ready);
+  await using server = new LicProcess(...single(key), '--answer', answer, '--json');
+  await server.line('{"changed":true,');
   expect(await status()).toMatchObject({ open: false, pools: [{ count: 25 }] });
-  expect((await runLic(single(key))).code).toBe(0);
+  const repeated = await runLic([...single(key), '--json']);
+  expect(repeated.code).toBe(0);
+  expect(JSON.parse(repeated.stdout)).toEqual({
+    changed: false,
+    config: expect.stringContaining(site.at('one')),
+    servers: [`tls://${address(1)}`],
+  });
+  expect(JSON.parse((await runLic([...single(key), '--json', '--pull'])).stdout)).toMatchObject({ changed: true });
 });
 
 it('lets a server from a file pull, and leaves a loss to the administrator', { tags: 'long' }, async () => {

@@ -51,6 +51,11 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--call-off',
       'cancel a pending move from hosted seats to your own servers (possible only until the vendor signs the new license)',
     )
+    .addOption(
+      new Option('--json', 'print the result as single-line JSON, and the progress to standard error').conflicts(
+        'callOff',
+      ),
+    )
     .action(runs(() => import('../servers/setup.ts'), 'setup'));
   addCommand('init', "create and check a server's configuration, prompting for missing values if run in a terminal")
     .option('-c, --config <file>', 'the configuration file to write', 'lic.yaml')

@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
@@ -9,11 +10,17 @@ import { fileKinds } from '../../files/file-kinds.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
-import { plain, print, printError } from '../../output/print.ts';
+import { plain, print, printAsProgress, printError, printResult } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
-import { firstConfigIn, isReplacing, type LocalServer, localServers } from '../../site/by-key/local-site.ts';
+import {
+  firstConfigIn,
+  isReplacing,
+  type LocalServer,
+  localServers,
+  readRecord,
+} from '../../site/by-key/local-site.ts';
 import { arrive } from '../../site/by-key/move-out/arrive.ts';
 import type { MoveOptions } from '../../site/by-key/move-out/consent.ts';
 import { callOffMove, moveOut } from '../../site/by-key/move-out/move-out.ts';
@@ -52,6 +59,7 @@ export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replac
   readonly pull?: boolean;
   /** The file that the vendor's page has returned. */
   readonly answer?: string;
+  readonly json?: boolean;
 }
 
 /** A clerk may take days, and each request takes the customer's lock. */
@@ -69,6 +77,7 @@ interface Run {
 /** `lic setup URL KEY`: leads from a license key to a running server. Exit code 1 also means a written request, or a warning. */
 export async function setup(url: string, typedKey: string, options: SetupOptions): Promise<number> {
   enlargeThreadPool();
+  if (options.json === true) printAsProgress();
   checkedVendorUrl(url);
   namedProxy(options);
   const key = keyToSend(typedKey);
@@ -98,20 +107,24 @@ function checkPrivileges(): void {
 async function setUpServer(run: Run): Promise<number> {
   const { task, starter } = run;
   const outcome = await configure(run);
-  if ('licSetup' in outcome) return writeRequest(outcome, task.url);
+  if ('licSetup' in outcome) return writeRequest(outcome, task);
 
   const { server, record } = outcome;
   if (run.backup !== undefined && !isReplacing(record))
     print('The backup was ignored because this server is already configured. To restore a backup, use `lic restore`.');
-  const isRepeated = task.site.some(({ path }) => path === server.path);
+  const before = task.site.find(({ path }) => path === server.path);
+  const isRepeated = before !== undefined;
   // The line of a server that replaces another may still list that one.
   const isJoinLine = isReplacing(record) || (record.joinedBy ?? null) === task.servers;
   const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, task));
   // The first run has checked the firewall with the new configuration.
   if (isRepeated) printFindings(await checkFirewall(server.config.listen));
-  if (!starter.isServing && (await server.status()) === undefined) await starter.start(server.path, outcome);
-  const isComplete = await asOwner(task.first, () => finishSetup(server, record, outcome.hasMoved));
-  return isApplied && isComplete ? 0 : 1;
+  const isStopped = !starter.isServing && (await server.status()) === undefined;
+  if (isStopped) await starter.start(server.path, outcome);
+  const finished = await asOwner(task.first, () => finishSetup(server, record, outcome.hasMoved));
+  const changed = isStopped || finished.hasChanged || !isDeepStrictEqual(before?.record, await readRecord(server.path));
+  if (task.json === true) printResult(JSON.stringify({ changed, config: server.path, servers: finished.addresses }));
+  return isApplied && finished.isComplete ? 0 : 1;
 }
 
 /** Returns the registration instead if there is no way to the vendor. */
@@ -202,7 +215,7 @@ async function readAnswer(path: string): Promise<Issued> {
   throw usageError(`${path} is not the answer file that the vendor's page returns once all servers have registered.`);
 }
 
-async function writeRequest(request: ServerBody<'register'>, url: string): Promise<number> {
+async function writeRequest(request: ServerBody<'register'>, { url, json }: Run['task']): Promise<number> {
   const path = resolve(`lic-request-${request.rank}.json`);
   await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 0o600));
   print(plain(`This machine is server ${request.rank} of: ${request.servers.join(', ')}`));
@@ -210,5 +223,6 @@ async function writeRequest(request: ServerBody<'register'>, url: string): Promi
   print(
     'After the last request, the page returns lic-answer.json. Then rerun this command on each server with --answer lic-answer.json',
   );
+  if (json === true) printResult(JSON.stringify({ changed: true, request: path }));
   return 1;
 }

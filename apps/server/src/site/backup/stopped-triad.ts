@@ -8,7 +8,6 @@ import type { ServerConfig } from '../../config/server-config.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { readIdentity } from '../../keys/key-files.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { readInstance } from '../by-key/replacement/server-files.ts';
 import {
   backupHeadIn,
   type FileHead,
@@ -20,6 +19,7 @@ import {
 } from './backup-file.ts';
 import { type Backup, verifyBackup } from './read-backup.ts';
 import { backUpLog, type LogPosition, replayLog } from './stopped-server.ts';
+import { readInstance } from './stored-instance.ts';
 import { wrongUserAdvice } from './wrong-user.ts';
 
 /**

@@ -35,16 +35,24 @@ const delayAfterMove =
 /** The refusals of a triad whose leader is just changing. */
 const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
+export interface FinishedSetup {
+  /** False if the license of a new sale is not in force, or if users may not reach every server. */
+  readonly isComplete: boolean;
+  readonly hasChanged: boolean;
+  /** The addresses for the users' setting. */
+  readonly addresses: readonly string[];
+}
+
 /**
  * Waits for the triad of a started server, loads the license of a new sale, creates the first administrator, and prints
- * what users need. False if that license is not in force, or if users may not reach every server.
+ * what users need.
  */
-export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
+export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<FinishedSetup> {
   // A replacement has waited for the vote already, unless the vendor's service was down when the command was repeated.
   const report = await formedTriad(server, isReplacing(record) ? await nameOf(server) : undefined);
-  await waitFor(pollMs, () => acceptClocks(server).catch(waitIfTransient));
+  const { isAdvanced } = await waitFor(pollMs, () => acceptClocks(server).catch(waitIfTransient));
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfTransient));
-  if (newSale.kind === 'notAdmitted') return false;
+  if (newSale.kind === 'notAdmitted') return { isComplete: false, hasChanged: isAdvanced, addresses: [] };
   // The server writes a loaded license into its file a moment later.
   const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
   const license = parseLicense(splitLicenses(text)[0]);
@@ -52,15 +60,17 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   const secret = join(dirname(server.path), 'admin.secret');
   if (record.needsAdministrator && servers[0]?.key === server.identity.publicKey)
     await waitFor(pollMs, () => addAdministrator(server, secret));
-  if (record.needsAdministrator || isReplacing(record))
+  const wasUnfinished = record.needsAdministrator || isReplacing(record);
+  if (wasUnfinished)
     await writeRecord(server.path, {
       ...record,
       needsAdministrator: false,
       isTakingOver: undefined,
       joinSteps: undefined,
     });
-  const list = usersAddresses(servers, report).join();
-  const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
+  const addresses = usersAddresses(servers, report);
+  const list = addresses.join();
+  const ports = new Set(servers.flatMap((one) => one.addresses.map(portIn)));
   const hasSecret = existsSync(secret);
   const delayNote = hasMoved ? delayAfterMove : openingDelayNote;
   const ofOwnServers = isReplacing(record)
@@ -90,18 +100,19 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   );
   const isReachable = await checkReachable(
     report,
-    others.flatMap(({ addresses }) => addresses.slice(0, 1)),
+    others.flatMap((one) => one.addresses.slice(0, 1)),
   );
-  return isReachable && newSale.kind !== 'refused';
+  const hasChanged = wasUnfinished || isAdvanced || newSale.kind === 'loaded';
+  return { isComplete: isReachable && newSale.kind !== 'refused', hasChanged, addresses };
 }
 
 /** A returning customer's servers may have been stopped for months, and the new license must be valid today. */
-async function acceptClocks(server: OwnServer): Promise<object> {
+async function acceptClocks(server: OwnServer): Promise<{ isAdvanced: boolean }> {
   const { result } = await server.ask({ verb: 'time' });
-  if (result.needsAccept !== true) return result;
+  if (result.needsAccept !== true) return { isAdvanced: false };
   const accepted = await server.ask({ verb: 'timeAccept' });
   print(plain(`License time was advanced from ${result.licenseTime} to ${accepted.result.licenseTime}.`));
-  return accepted;
+  return { isAdvanced: true };
 }
 
 async function nameOf({ config, identity }: OwnServer): Promise<string | undefined> {

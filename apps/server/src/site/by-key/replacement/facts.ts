@@ -1,5 +1,7 @@
 // What the plans of `lic setup` are made from, on a machine that replaces a server of an issued license.
+
 import type { License, ServerIdentity } from '@lic/core';
+import type { StoredInstance } from '../../backup/stored-instance.ts';
 
 /** A server of a license file. */
 export interface Member {
@@ -28,13 +30,6 @@ export interface Survey {
   readonly sightings: readonly Sighting[];
   /** The addresses that take connections, but have not answered. */
   readonly busy: readonly string[];
-}
-
-/** The triad instance that a data directory belongs to. */
-export interface StoredInstance {
-  readonly id: string;
-  /** A restore or a recovery on this server created the instance, so this server may be its only voter. */
-  readonly isFounder: boolean;
 }
 
 /** A server that is configured on this machine. */

@@ -2,11 +2,8 @@
 import { existsSync } from 'node:fs';
 import { readdir, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { nodeFileSystem } from '@lic/consensus';
-import { peekOwner } from '@lic/consensus/internal';
 import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
 import { runtime } from '@lic/runtime';
-import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { parseDocument } from 'yaml';
 import { hasSharedLog, isEtcd } from '../../../config/consensus-config.ts';
 import { carriedBackupPath, logDirectory, usageDirectory } from '../../../config/data-paths.ts';
@@ -19,9 +16,10 @@ import { replaceFile } from '../../../files/replace-file.ts';
 import { identityName, loadOrMakeIdentity, readIdentity, writeNew } from '../../../keys/key-files.ts';
 import { readLicenses } from '../../../keys/license-input.ts';
 import { plain, print } from '../../../output/print.ts';
+import { readInstance } from '../../backup/stored-instance.ts';
 import { localAddress } from '../../setup/server-addresses.ts';
 import { isReplacing, type LocalServer } from '../local-site.ts';
-import type { InstalledServer, StoredInstance } from './facts.ts';
+import type { InstalledServer } from './facts.ts';
 import { restoringPath } from './given-backup.ts';
 import { isBoundElsewhere } from './plan-request.ts';
 import type { MoveAsideStep } from './steps.ts';
@@ -83,20 +81,6 @@ async function hasRecords(data: string): Promise<boolean> {
     if (stats?.isFile() === true && stats.size > 0) return true;
   }
   return false;
-}
-
-export async function readInstance(data: string): Promise<StoredInstance | undefined> {
-  try {
-    const owner = await peekOwner(nodeFileSystem(), logDirectory(data));
-    if (owner === undefined) return undefined;
-    const { incarnation, formed } = decodeDirectoryRecord(owner);
-    if (formed === undefined) return undefined;
-    const { instance, members } = formed.formation;
-    return { id: instance, isFounder: members.every((member) => member.incarnation === incarnation) };
-  } catch {
-    // A server that can't read its record grants nothing, and says why when it starts.
-    return undefined;
-  }
 }
 
 /** Moves the log and the usage record of a stopped server into `former-TIME` in its data directory. */

@@ -2,7 +2,8 @@
 // and M5 Recovery.
 import { addLicenses, ed25519Scheme, type License, parseLicense, splitLicenses } from '@lic/core';
 import { licenseEndMs } from '@lic/core/internal';
-import type { Sighting, StoredInstance } from '../facts.ts';
+import type { StoredInstance } from '../../../backup/stored-instance.ts';
+import type { Sighting } from '../facts.ts';
 import { keysOf } from '../lineage.ts';
 
 /** A license file. */
