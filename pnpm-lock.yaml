@@ -392,15 +392,24 @@ importers:
       '@lic/server-app':
         specifier: workspace:*
         version: link:../../packages/server-app
+      '@lic/simulator':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/simulator
       '@lic/support':
         specifier: workspace:*
         version: link:../support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
       '@lic/transport-ws':
         specifier: workspace:*
         version: link:../../packages/transport-ws
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
     devDependencies:
       pnpm:
         specifier: 10.34.9

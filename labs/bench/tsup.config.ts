@@ -3,6 +3,7 @@ import { labPreset } from '../../tooling/bundling/tsup.ts';
 export default labPreset({
   main: 'src/main.ts',
   ledger: 'src/ledger/main.ts',
+  queues: 'src/queues/main.ts',
   'collect-on-signal': 'src/scale/collect-on-signal.ts',
   'regions-process': 'src/failover/regions-process.ts',
   'fleet-process': 'src/peak-load/fleet-process.ts',

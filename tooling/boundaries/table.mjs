@@ -110,6 +110,8 @@ export const mayImport = {
     'packages/protocol',
     'packages/server-app',
     'packages/shared/runtime',
+    'packages/test-tools/simulator',
+    'packages/test-tools/testkit',
     'packages/transport-tcp',
     'packages/transport-ws',
   ],

@@ -30,6 +30,7 @@ import { measureColdStarts } from './peak-load/cold-start.ts';
 import { measurePeakFailovers } from './peak-load/failover.ts';
 import type { ClientModules } from './peak-load/messages.ts';
 import type { Plan } from './plans.ts';
+import { measureQueues } from './queues/report.ts';
 import type { Report } from './report/report.ts';
 import { measureSaturation } from './saturation/saturated-service.ts';
 import { measureIdleCore, measureIdleMemory } from './scale/idle-clients.ts';
@@ -118,6 +119,7 @@ export const parts: Readonly<Record<string, Part>> = {
     await measureWorkers(triad, workers, report);
   },
   saturation: ({ saturation }, report) => measureSaturation(saturation, report),
+  queues: ({ queues }, report) => measureQueues(queues, report),
   ledger: ({ ledger }, report) => measureLedgerCosts(ledger, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),

@@ -6,6 +6,7 @@ import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import type { FleetPlan } from './peak-load/failover.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
+import type { QueuesPlan } from './queues/report.ts';
 import type { SaturationPlan } from './saturation/saturated-service.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
@@ -34,6 +35,7 @@ export interface Plan {
   readonly clients: ClientsPlan;
   readonly workers: WorkersPlan;
   readonly saturation: SaturationPlan;
+  readonly queues: QueuesPlan;
   readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
   readonly office: OfficePlan;
@@ -60,6 +62,14 @@ const full: Plan = {
   clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
   workers: { rounds: 5, workers: 400, turns: 20 },
   saturation: { rounds: 3, seconds: 6, callers: [200, 2_000] },
+  queues: {
+    seconds: 10,
+    loads: [
+      { callers: 300, clients: 1 },
+      { callers: 9_000, clients: 1 },
+      { callers: 10_000, clients: 2 },
+    ],
+  },
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
   office: { customers: 50_000, rounds: 5 },
@@ -123,6 +133,7 @@ const tiny: Plan = {
   clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
   workers: { rounds: 1, workers: 10, turns: 1 },
   saturation: { rounds: 1, seconds: 0.2, callers: [16] },
+  queues: { seconds: 1, loads: [{ callers: 300, clients: 1 }] },
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
   office: { customers: 100, rounds: 1 },

@@ -8,6 +8,11 @@ export interface ServerInspection {
   readonly ledger: Ledger;
   readonly consensus: ConsensusStatus | null;
   readonly state: StatusReport['servers'][number]['state'];
+  /**
+   * Whether the leader serves a session's queued checkouts. Undefined on a follower, and while the leader delays them,
+   * as in the first second of its term.
+   */
+  readonly isServedInQueue?: ((session: string) => boolean) | undefined;
 }
 
 /** One license server. */

@@ -114,8 +114,13 @@ export class ServerRun {
   }
 
   inspect(): ServerInspection {
-    const { ledger, status } = this.#server;
-    return { ledger, consensus: status.consensus?.status() ?? null, state: status.view().state };
+    const { ledger, status, member } = this.#server;
+    return {
+      ledger,
+      consensus: status.consensus?.status() ?? null,
+      state: status.view().state,
+      isServedInQueue: member?.term.sessions?.isServedInQueue,
+    };
   }
 
   /**

@@ -249,6 +249,12 @@ export class SessionService {
     return this.#components.table.settled;
   }
 
+  /** Undefined while assignments are delayed. Otherwise it says whether a session's queue entries are served. */
+  get isServedInQueue(): ((session: string) => boolean) | undefined {
+    const { queue, table } = this.#components;
+    return queue.isDelayed ? undefined : (session) => table.isBound(session);
+  }
+
   /** The stand-by through which a session is bound; undefined if it is bound directly, or not bound. */
   relayedBy(session: string): PeerId | undefined {
     return this.#components.table.bindingOf(session)?.link.relayedBy;

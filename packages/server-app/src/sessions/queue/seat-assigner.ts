@@ -49,8 +49,8 @@ export class SeatAssigner {
   readonly #resuming = new Map<string, Resumes>();
   /** For each feature, the number of checkouts in flight that may wait. A later checkout must not overtake them. */
   readonly #entering = new Map<string, number>();
-  /** The number of assignments that are in flight, or wait for their retry. */
-  #unfinished = 0;
+  #inFlight = 0;
+  #awaitingRetry = 0;
   #timer: Timer | undefined;
   #haltedTimer: Timer | undefined;
   #isHeadAwaited = true;
@@ -137,6 +137,12 @@ export class SeatAssigner {
     return this.#assigning.get(session)?.link;
   }
 
+  /** Whether free seats may have to wait for more than the commit of their assignment. For checks of invariants. */
+  get isDelayed(): boolean {
+    const isWaiting = this.#isHeadAwaited || this.#resuming.size > 0 || this.#awaitingRetry > 0;
+    return isWaiting || this.#parts.isHalted() || this.#areTermsChanging();
+  }
+
   #serve(): void {
     const { ledger, isHalted } = this.#parts;
     if (this.#isStopped || ledger.summary().queued === 0) return;
@@ -144,7 +150,7 @@ export class SeatAssigner {
       this.#serveAfterHalt();
       return;
     }
-    const countMax = limits.messages.assignmentsInFlightMax - this.#unfinished;
+    const countMax = limits.messages.assignmentsInFlightMax - this.#inFlight - this.#awaitingRetry;
     const entries = this.#planner.next({ countMax, areTermsChanging: this.#areTermsChanging() });
     for (const entry of entries) {
       const resumes = this.#resuming.get(entry.session);
@@ -173,32 +179,38 @@ export class SeatAssigner {
     return this.#resuming.has(session) ? 'present' : 'absent';
   }
 
-  /** If the command can't be proposed, its seats are kept for the entry until the next attempt. */
   async #assign(entry: AssignableView): Promise<void> {
-    const { propose, table, logger, runtime } = this.#parts;
+    const { propose, table, logger } = this.#parts;
     const binding = table.bindingOf(entry.session);
     const epoch = binding?.epoch ?? 0;
     const from = entry.pool === undefined ? {} : { pool: entry.pool };
-    const finish = (): void => {
-      this.#unfinished--;
-      this.#planner.release(entry.id);
-      this.#serve();
-    };
-    this.#unfinished++;
     this.#countAssignment(entry.session, 1, binding?.link);
     try {
       await propose({ kind: 'assign', entry: entry.id, epoch, ...from });
     } catch (error) {
       logger.debug('a freed seat could not be assigned', { entry: entry.id, code: errorCode(error) });
-      runtime.setTimer(retryMs, finish, { keepAlive: false });
+      this.#retryLater(entry.id);
       return;
     } finally {
       this.#countAssignment(entry.session, -1, this.linkBeingServed(entry.session));
     }
-    finish();
+    this.#planner.release(entry.id);
+    this.#serve();
+  }
+
+  /** The entry's seats are kept for it until the next attempt. */
+  #retryLater(entry: string): void {
+    const retry = (): void => {
+      this.#awaitingRetry--;
+      this.#planner.release(entry);
+      this.#serve();
+    };
+    this.#awaitingRetry++;
+    this.#parts.runtime.setTimer(retryMs, retry, { keepAlive: false });
   }
 
   #countAssignment(session: string, change: 1 | -1, link: ClientLink | undefined): void {
+    this.#inFlight += change;
     const count = (this.#assigning.get(session)?.count ?? 0) + change;
     if (count === 0) this.#assigning.delete(session);
     else this.#assigning.set(session, { count, link });

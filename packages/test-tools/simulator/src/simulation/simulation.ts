@@ -2,6 +2,7 @@ import { joinLicenses, type Ledger, type LedgerResult } from '@lic/core';
 import { decodeCommand } from '@lic/core/internal';
 import { errorMessage, type StateMachine } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
+import { IdleSeatChecks } from '../checks/idle-seat-checks.ts';
 import { type Feature, nameServers, signFor } from '../cluster/cluster-license.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { copiesOf } from '../faults/copies.ts';
@@ -53,6 +54,7 @@ export class Simulation {
   readonly #operator: Operator;
   readonly #successors: Successors;
   readonly #liveness: Liveness;
+  readonly #idleSeats: IdleSeatChecks;
   readonly #coverage = new Coverage();
   readonly #logPaths: LogPaths;
   readonly #serverPaths: ServerPaths;
@@ -97,6 +99,7 @@ export class Simulation {
       onProposed: (bytes) => {
         const command = decodeCommand(bytes);
         this.#logPaths.proposed(command);
+        this.#idleSeats.proposed(command);
         if (command.kind === 'reclaim') this.#faults.reclaiming();
       },
       watchMachine: (server, machine) => this.#watchMachine(server, machine),
@@ -163,6 +166,7 @@ export class Simulation {
       loseDisk: (server) => this.#faults.loseDisk(server),
     });
     this.#liveness = new Liveness(tools);
+    this.#idleSeats = new IdleSeatChecks(tools);
     this.#serverPaths = new ServerPaths({
       coverage,
       tracker: this.#tracker,
@@ -305,6 +309,7 @@ export class Simulation {
     this.#serverPaths.check();
     this.#faults.check();
     this.#checks.check();
+    this.#idleSeats.check();
     if (this.#servers.every(({ isUp }) => !isUp)) this.#logPaths.allDown();
     this.#checks.throwViolation();
   }

@@ -180,6 +180,28 @@ export const sessionBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'one-seat-per-commit',
+    what: 'A queue gets one seat for each commit, however many are free.',
+    breaks: ['progress'],
+    focus: {
+      faults: [],
+      actions: [],
+      plan: {
+        waitMsMax: 10_000,
+        grantsPerClient: 3,
+        think: { minMs: 0, maxMs: 20 },
+        hold: { minMs: 0, maxMs: 20 },
+      },
+    },
+    patches: [
+      {
+        file: `${sessions}/queue/seat-assigner.ts`,
+        find: 'limits.messages.assignmentsInFlightMax',
+        replace: '1',
+      },
+    ],
+  },
+  {
     name: 'living-process-freed',
     what: 'The leader frees the seats of all processes that it has asked about, not only of those that have ended.',
     breaks: ['I3'],
