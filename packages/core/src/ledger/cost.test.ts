@@ -64,4 +64,18 @@ describe('the work of a command', () => {
     expect(large).toEqual(small);
     expect(Math.max(...large)).toBeLessThan(20);
   });
+
+  it('does not grow with the entries that wait for a lingering seat of their holder', () => {
+    const visitsWith = (queued: number): number => {
+      const state = new LedgerState();
+      applyCommand(state, initializeCommand([{ name: 'compare', count: 1, lingerSeconds: 60 }]));
+      for (let seq = 1; seq <= 1 + queued; seq++) applyCommand(state, { ...checkout('s', seq), waitMs: 60_000 });
+      const grant = `g${state.grants.first()!.serial}`;
+      const before = state.visits;
+      applyCommand(state, { kind: 'checkin', ...request('s', 2 + queued), grant });
+      expect(state.queuedCheckouts.size).toBe(queued - 1);
+      return state.visits - before;
+    };
+    expect(visitsWith(300)).toBe(visitsWith(3));
+  });
 });

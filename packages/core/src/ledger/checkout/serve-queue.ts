@@ -8,10 +8,11 @@ import { countGrant, uncountGrant } from '../policy/tallies.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { isAllClosed, isClosed } from '../pools/closed-pools.ts';
 import { assignSeatOnFirstUse, ownSeat } from '../pools/named-seat-assignment.ts';
+import { isNamed } from '../pools/named-users.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewGrant } from '../state/record-views.ts';
-import { compareQueued, type Grant, type QueuedCheckout, type Source } from '../state/records.ts';
+import { compareQueued, type Grant, type Holder, type QueuedCheckout, type Source } from '../state/records.ts';
 import { takeGrant } from './grants.ts';
 import { dropQueuedCheckout } from './queue.ts';
 import { firstOffered, firstWithOffer, firstWithPart, firstWithSeats } from './seat-search.ts';
@@ -65,6 +66,11 @@ export function serveOffers(state: LedgerState): void {
     state.offers.clear();
     return;
   }
+  const holder = soleOffer(state);
+  if (holder !== undefined) {
+    serveWhileOffered(state, holder);
+    return;
+  }
   const entries = new Set<QueuedCheckout>();
   for (const queue of state.isRescanDue ? state.queued : []) for (const entry of queue.checkouts) entries.add(entry);
   state.isRescanDue = false;
@@ -73,6 +79,30 @@ export function serveOffers(state: LedgerState): void {
     state.offers.clear();
     serveInOrder(state, entries);
   }
+}
+
+/** The only holder with an offer, if nothing but its seats could serve its entries without a free seat. */
+function soleOffer(state: LedgerState): Holder | undefined {
+  if (state.isRescanDue || state.offers.size !== 1 || state.bookings.size > 0) return undefined;
+  const [offer] = state.offers;
+  if (offer === undefined || !('lingering' in offer)) return undefined;
+  const pools = offer.waiting.first()?.feature.queue.pools ?? [];
+  return pools.length === 1 && !pools.some(isNamed) ? offer : undefined;
+}
+
+/**
+ * Has the result of {@link serveInOrder} for a {@link soleOffer}, but stops once the holder's seats are taken. A
+ * service may have thousands of entries behind one lingering seat.
+ */
+function serveWhileOffered(state: LedgerState, holder: Holder): void {
+  const { waiting, open } = holder;
+  for (let entry = waiting.first(); entry !== undefined; entry = waiting.after(entry)) {
+    if (holder.lingering === 0 && open.size === 0) break;
+    state.visits++;
+    const part = firstOffered(openSourcesFor(state, entry), entry);
+    if (part !== undefined) serve(state, entry, part);
+  }
+  state.offers.clear();
 }
 
 /**

@@ -18,6 +18,8 @@ it.each([1, size - 1, 7, 491])('behaves like a sorted array while items come and
     const expected = [...present].sort(ascending);
     expect([...list].join()).toBe(expected.join());
     expect(expected.filter((one, index) => list.indexOf(one) !== index)).toEqual([]);
+    expect(expected.filter((one, index) => list.after(one) !== expected[index + 1])).toEqual([]);
+    expect([list.has(item), list.after(item)]).toEqual([present.has(item), expected.find((one) => one > item)]);
     expect([list.length, list.first(), list.last(300).join()]).toEqual([
       expected.length,
       expected[0],

@@ -23,6 +23,19 @@ export class SortedList<T> implements Iterable<T> {
     return this.#blocks[0]?.[0];
   }
 
+  has(item: T): boolean {
+    const block = this.#blocks[this.#blockOf(item)];
+    return block !== undefined && block[this.#indexIn(block, item)] === item;
+  }
+
+  /** The first item that comes after `item`, which need not be in the list. */
+  after(item: T): T | undefined {
+    const at = this.#blockOf(item);
+    const block = this.#blocks[at] ?? [];
+    const index = this.#indexIn(block, item);
+    return block[block[index] === item ? index + 1 : index] ?? this.#blocks[at + 1]?.[0];
+  }
+
   /** The last `count` items, in order. */
   last(count: number): T[] {
     const items: T[] = [];

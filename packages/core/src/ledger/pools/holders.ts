@@ -1,8 +1,9 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import type { SharingField } from '../../license/sharing.ts';
+import { SortedList } from '../collections/sorted-list.ts';
 import { type HolderIdentity, identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';
+import { compareQueued, type Holder, type Pool, type QueuedCheckout, type Share } from '../state/records.ts';
 import { seatName } from '../state/seat-names.ts';
 import type { Claim, Claimant } from './claims.ts';
 
@@ -96,7 +97,9 @@ export function noteOffer(state: LedgerState, holder: Holder): void {
 export function awaitOffers(entry: QueuedCheckout, pools: readonly Pool[]): void {
   for (const pool of pools) {
     const key = holderKey(pool, entry);
-    if (key !== undefined) holderOf(pool, key).waiting.push(entry);
+    const waiting = key === undefined ? undefined : holderOf(pool, key).waiting;
+    // A pool may cover several versions of a feature.
+    if (waiting?.has(entry) === false) waiting.add(entry);
   }
 }
 
@@ -106,8 +109,7 @@ export function forgetOffers(entry: QueuedCheckout, pools: readonly Pool[]): voi
     const key = holderKey(pool, entry);
     const holder = key === undefined ? undefined : pool.holders.get(key);
     if (key === undefined || holder === undefined) continue;
-    const at = holder.waiting.indexOf(entry);
-    if (at >= 0) holder.waiting.splice(at, 1);
+    if (holder.waiting.has(entry)) holder.waiting.delete(entry);
     dropUnusedHolder(pool, key);
   }
 }
@@ -118,7 +120,7 @@ function newHolder(): Holder {
     shares: 0,
     lingers: [],
     lingering: 0,
-    waiting: [],
+    waiting: new SortedList(compareQueued),
   };
 }
 

@@ -189,8 +189,8 @@ export interface Holder {
   readonly lingers: Linger[];
   /** The total of the lingering seats. */
   lingering: number;
-  /** Queue entries that could use its seats, oldest first. */
-  readonly waiting: QueuedCheckout[];
+  /** Queue entries that could use its seats, in queue order. */
+  waiting: SortedList<QueuedCheckout>;
 }
 
 /** Seats that several grants use together. Derived from the grants that refer to it. */

@@ -5,6 +5,7 @@ import { sharingOf } from '../../license/sharing.ts';
 import { featureEndMs, featureGraceEndMs, featureStartMs, featureSupportEndMs } from '../../license/validity.ts';
 import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import { awaitSeats } from '../checkout/queue.ts';
+import { SortedList } from '../collections/sorted-list.ts';
 import type { LedgerSettings } from '../commands/commands.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import { dropUnusedHolder } from '../pools/holders.ts';
@@ -13,7 +14,7 @@ import { coveredBy, findSources } from '../pools/source-order.ts';
 import { isSpared } from '../pools/spared-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { coveredKey, type PoolPart } from '../state/pool-terms.ts';
-import type { Pool } from '../state/records.ts';
+import { compareQueued, type Pool } from '../state/records.ts';
 import { formQueues } from './group-queues.ts';
 import { fitLeases, fitPoolLease } from './lease-bounds.ts';
 
@@ -184,7 +185,7 @@ function forgetWaiting(pool: Pool): void {
   pool.awaitedBy.clear();
   pool.jointWaiting.clear();
   for (const [key, holder] of pool.holders) {
-    holder.waiting.length = 0;
+    holder.waiting = new SortedList(compareQueued);
     dropUnusedHolder(pool, key);
   }
 }
@@ -198,8 +199,8 @@ function reindexQueues(state: LedgerState): void {
   for (const queue of state.queued) {
     queue.mayHaveStranded = true;
     for (const entry of queue.checkouts) {
-      awaitSeats(state, entry);
       countQueued(state, entry);
+      awaitSeats(state, entry);
     }
   }
 }
