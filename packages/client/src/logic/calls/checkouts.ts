@@ -1,7 +1,7 @@
 import { type PoolUse, SeatTally } from '@lic/core';
 import { SmallMap } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
-import type { WireConsumption, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
+import { protocolLimits, type WireConsumption, type WireGrant, type WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
 import type { CallId, Clocks, Wanted, WantedFeature } from '../inputs.ts';
@@ -130,9 +130,11 @@ export class Checkouts {
 
   /** The request of a queued booking of several features that includes this sequence number. */
   queuedWith(seq: number): Request | undefined {
-    for (const { request } of this.#queued.values()) {
+    for (let first = seq; first >= seq - protocolLimits.moreFeaturesMax; first--) {
+      const request = this.#queued.get(first)?.request;
+      if (request === undefined) continue;
       const numbers = numbersOf(request.body);
-      if (numbers > 1 && request.seq <= seq && seq < request.seq + numbers) return request;
+      return numbers > 1 && seq < first + numbers ? request : undefined;
     }
     return undefined;
   }
