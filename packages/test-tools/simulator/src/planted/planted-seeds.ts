@@ -39,6 +39,7 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'checkin-answered-early': { seed: 1, seconds: 8, seeds: 1, promise: 'I4' },
   'queue-to-unbound': { seed: 508072732, seconds: 20, seeds: 5, promise: 'queue' },
   'head-not-awaited': { seed: 2, seconds: 8, seeds: 1, promise: 'queue' },
+  'one-seat-per-commit': { seed: 1, seconds: 4, seeds: 1, promise: 'progress' },
   'living-process-freed': { seed: 4, seconds: 8, seeds: 4, promise: 'I3' },
   'time-leaps': { seed: 1, seconds: 8, seeds: 1, promise: 'I7' },
   'lease-from-receipt': { seed: 2, seconds: 8, seeds: 1, promise: 'I3' },

@@ -187,8 +187,10 @@ export const sessionBugs: readonly PlantedBug[] = [
       faults: [],
       actions: [],
       plan: {
+        features: [{ name: 'compare', version: '1.0', count: 16, leaseSeconds: 4 }],
+        latency: { minMs: 20, maxMs: 30 },
         waitMsMax: 10_000,
-        grantsPerClient: 3,
+        grantsPerClient: 8,
         think: { minMs: 0, maxMs: 20 },
         hold: { minMs: 0, maxMs: 20 },
       },
