@@ -1,18 +1,19 @@
 import { BlockedTime, blockLimits } from '@lic/runtime/internal/blocked-time';
 import { type Health, healthOf } from '../health.ts';
 import type { Identity } from '../options/options.ts';
+import { CallInputs } from './call-inputs.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
-import { type CheckoutCall, Checkouts } from './calls/checkouts.ts';
+import { Checkouts } from './calls/checkouts.ts';
 import { Confirmations } from './calls/confirmations.ts';
 import { SessionlessRequests } from './calls/sessionless-requests.ts';
 import { Closing } from './closing.ts';
 import { Entropy } from './entropy.ts';
 import type { GrantState, Holding } from './grants/holding.ts';
 import { LicenseFetches } from './grants/license-fetches.ts';
-import type { CallId, Clocks, Input, LinkId, Servers, ServersKind } from './inputs.ts';
+import type { HandlerContext } from './handler-context.ts';
+import type { Clocks, Input, LinkId, Servers, ServersKind } from './inputs.ts';
 import { LinkInputs } from './link-inputs.ts';
-import type { HandlerContext } from './message-handlers.ts';
 import { beatDueMs, isCallPending, isSessionWanted, needOf } from './needs.ts';
 import type { Output } from './outputs.ts';
 import { noLeaderFailure, upgradeRequired } from './servers/failures.ts';
@@ -32,8 +33,6 @@ export interface LogicOptions extends Servers {
   readonly booking?: string | undefined;
 }
 
-/** The inputs with which the product begins to wait for a server. */
-const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'confirm', 'ask', 'connect', 'close']);
 /** The inputs and messages that may end a grant, and never renew a lease. */
 const endingKinds: ReadonlySet<string> = new Set(['checkin', 'close', 'ending', 'ended', 'heartbeatRefused', 'error']);
 
@@ -62,6 +61,7 @@ export class ClientLogic {
   readonly #confirmations: Confirmations;
   readonly #deadlines: CallDeadlines;
   readonly #fetches: LicenseFetches;
+  readonly #callInputs: CallInputs;
   readonly #linkInputs: LinkInputs;
   readonly #sessionEnds: SessionEnds;
   #session: Session;
@@ -101,6 +101,14 @@ export class ClientLogic {
     this.#context = this.#newContext();
     this.#sessionEnds = new SessionEnds(this.#context, () => {
       this.#session = this.#context.session = this.#newSession();
+    });
+    this.#callInputs = new CallInputs({
+      context: this.#context,
+      sessionEnds: this.#sessionEnds,
+      watch: this.#watch,
+      emit,
+      controlWaitMs: options.timing.controlWaitMs,
+      defaultLeaseMs: () => this.#settings.leaseMs,
     });
     this.#fetches = new LicenseFetches(this.#context, emit);
     this.#linkInputs = new LinkInputs({
@@ -216,36 +224,18 @@ export class ClientLogic {
 
   #handle(input: Exclude<Input, { kind: 'entropy' }>): void {
     const nowMs = this.#clocks.monotonicMs;
-    if (callKinds.has(input.kind)) this.#beforeCall(nowMs);
+    this.#callInputs.prepareFor(input, this.#closing);
     switch (input.kind) {
       case 'wake':
         break;
       case 'checkout':
-        this.#checkout({ call: input.call, wanted: input.wanted, startedMs: nowMs }, nowMs);
-        break;
       case 'abandon':
-        this.#checkouts.abandon(input.call, this.#session);
-        this.#confirmations.abandon(input.call);
-        this.#sessionless.abandon(input.call);
-        break;
       case 'checkin':
-        this.#checkin(input.call, input.grant);
-        break;
       case 'confirm':
-        this.#confirmations.begin(input.call, input.grant, nowMs);
-        this.#resetBackoffIfUnserved();
-        break;
       case 'ask':
-        this.#sessionless.ask(input.call, input.body, nowMs);
-        if (!this.#links.hasAnswering) this.#links.resetBackoff(nowMs);
-        break;
       case 'watch':
-        this.#watch.start(nowMs);
-        break;
       case 'connect':
-        this.#watch.start(nowMs);
-        this.#sessionless.connect(input.call, nowMs);
-        if (this.#links.leaderName === undefined) this.#links.resetBackoff(nowMs);
+        this.#callInputs.handle(input);
         break;
       case 'redirect':
         this.#serversKind = input.servers.kind ?? 'own';
@@ -259,45 +249,11 @@ export class ClientLogic {
     }
   }
 
-  #checkout(checkout: CheckoutCall, nowMs: number): void {
-    this.#sessionEnds.leaveIdle(this.#settings.leaseMs);
-    this.#checkouts.begin(checkout, this.#session, nowMs, this.#options.timing.controlWaitMs);
-    this.#resetBackoffIfUnserved();
-  }
-
-  /** The network may work again by now. Later calls leave the first one's dials alone, so that these can time out. */
-  #beforeCall(nowMs: number): void {
-    if (this.#links.hasAnswering) return;
-    const need = needOf(this.#context, this.#closing);
-    if (need === 'none' || need === 'lost') this.#links.replaceSwallowedDials(nowMs);
-  }
-
-  /** A session stays bound to a silent connection until another one answers, while its dials back off. */
-  #resetBackoffIfUnserved(): void {
-    if (this.#session.bound === null || !this.#links.hasAnswering) this.#links.resetBackoff(this.#clocks.monotonicMs);
-  }
-
-  #checkin(call: CallId, grant: string): void {
-    const session = this.#session;
-    const holding = session.holdings.get(grant);
-    if (holding === undefined) {
-      if (session.stopping.has(grant)) session.acknowledge(grant);
-      this.#outputs.push({ kind: 'done', call });
-      return;
-    }
-    // The client stops holding before it sends the checkin (guarantee L5 Ending grants).
-    session.holdings.end(holding, 'checkedIn');
-    session.releasing.set(grant, true);
-    session.requests.add({ t: 'checkin', grant }, call);
-    this.#checkins.begin(call, this.#clocks.monotonicMs);
-    this.#resetBackoffIfUnserved();
-  }
-
   #close(closing: Closing): void {
     const session = this.#session;
     if (this.#closing !== null) return;
     this.#closing = closing;
-    this.#resetBackoffIfUnserved();
+    this.#callInputs.resetBackoffIfUnserved();
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
     this.#deadlines.failAll({ code: 'CLOSED', message: 'The client was closed before the call completed.' }, session);
@@ -367,7 +323,7 @@ export class ClientLogic {
   }
 
   #expire(nowMs: number): void {
-    if (this.#checkouts.hasPostponed) for (const due of this.#checkouts.takeDue(nowMs)) this.#checkout(due, nowMs);
+    if (this.#checkouts.hasPostponed) for (const due of this.#checkouts.takeDue(nowMs)) this.#callInputs.checkout(due);
     this.#deadlines.expire(nowMs, this.#session);
     if (nowMs >= this.#sessionEnds.deadlineMs(this.#settings.leaseMs)) {
       // The checkins were not confirmed: the seats become free when their hold has passed.

@@ -1,8 +1,8 @@
 import type { WelcomeMessage } from '@lic/protocol';
 import type { CallDeadlines } from './calls/call-deadlines.ts';
 import type { LicenseFetches } from './grants/license-fetches.ts';
+import type { HandlerContext } from './handler-context.ts';
 import type { Input, LinkId } from './inputs.ts';
-import type { HandlerContext } from './message-handlers.ts';
 import type { Emit } from './outputs.ts';
 
 /** An input that concerns one dial or connection. */

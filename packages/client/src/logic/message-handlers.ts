@@ -1,39 +1,14 @@
 import type { EndReason } from '@lic/core';
-import type { ErrorMessage } from '@lic/protocol';
 import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
-import { busyBackoffMs } from './calls/busy-backoff.ts';
-import type { Checkins } from './calls/checkins.ts';
-import type { Answered, Checkouts } from './calls/checkouts.ts';
-import type { Confirmations } from './calls/confirmations.ts';
+import type { Answered } from './calls/checkouts.ts';
 import { numbersOf, type Request } from './calls/request-queue.ts';
-import type { SessionlessRequests } from './calls/sessionless-requests.ts';
-import type { Entropy } from './entropy.ts';
 import { type AnswerCheck, isSameGrant, recheckHoldings } from './grants/grant-checks.ts';
 import type { Holding } from './grants/holding.ts';
-import type { Clocks, LinkId } from './inputs.ts';
-import type { ReconnectDelay } from './servers/reconnect-delay.ts';
-import type { ServerLink, ServerLinks } from './servers/server-links.ts';
+import { finish, type HandlerContext, isBoundTo } from './handler-context.ts';
+import type { Clocks } from './inputs.ts';
+import { handleError, handleHeartbeatRefused } from './refusal-handlers.ts';
+import type { ServerLink } from './servers/server-link.ts';
 import type { Session } from './session.ts';
-
-/** The state and callbacks that the message handlers use. */
-export interface HandlerContext {
-  readonly links: ServerLinks;
-  readonly checkouts: Checkouts;
-  readonly checkins: Checkins;
-  readonly confirmations: Confirmations;
-  readonly sessionless: SessionlessRequests;
-  readonly reconnectDelay: ReconnectDelay;
-  readonly clocks: Clocks;
-  readonly entropy: Entropy;
-  readonly session: Session;
-  readonly repeatAfterMs: number;
-  /** Called when the session has ended, with all its grants. */
-  sessionOver(reason: EndReason): void;
-  /** Called when the session's goodbye was answered. */
-  goodbyeDone(): void;
-  /** Called when a leadership transfer was announced. */
-  moving(reason: string, to: string | null): void;
-}
 
 type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;
 
@@ -88,8 +63,6 @@ export function handleMessage(context: HandlerContext, link: ServerLink, message
       break;
   }
 }
-
-const isBoundTo = ({ session }: HandlerContext, link: LinkId): boolean => session.bound?.link === link;
 
 const checkOf = ({ clocks }: HandlerContext, { licenses }: ServerLink): AnswerCheck & Clocks => ({
   licenses,
@@ -167,11 +140,6 @@ function handleAnswer(
   }
 }
 
-/** Whether a request obtains something that may end before its answer arrives. */
-function asksForSeats({ body }: Request): boolean {
-  return body.t === 'checkout' || body.t === 'borrow' || body.t === 'consume';
-}
-
 /**
  * Hands a grant to its waiting checkout, or gives it back if none waits. The cancel of an aborted checkout may also be
  * answered with a grant.
@@ -222,15 +190,6 @@ function release(session: Session, grant: string): void {
   session.requests.add({ t: 'checkin', grant }, null);
 }
 
-/** Completes a checkin, acknowledgement, cancel or goodbye. */
-function finish(context: HandlerContext, { body, call }: Request): void {
-  const { session } = context;
-  if (body.t === 'checkin') session.releasing.delete(body.grant);
-  if (body.t === 'acknowledge') for (const grant of body.grants) session.releasing.delete(grant);
-  if (body.t === 'goodbye') context.goodbyeDone();
-  else if (call !== null) context.checkins.done(call);
-}
-
 function handleHeartbeatAnswer(context: HandlerContext, link: ServerLink, message: Message<'heartbeatAnswer'>): void {
   const { session, clocks, entropy } = context;
   if (!isBoundTo(context, link.id) || message.epoch !== session.epoch) return;
@@ -239,38 +198,6 @@ function handleHeartbeatAnswer(context: HandlerContext, link: ServerLink, messag
   if (sentMs === undefined) return;
   session.confirm(sentMs, clocks, message.leaseExtensionMs);
   context.reconnectDelay.announce(message);
-}
-
-function handleHeartbeatRefused(context: HandlerContext, link: ServerLink, message: Message<'heartbeatRefused'>): void {
-  const { session, links, clocks } = context;
-  // A refusal for an earlier binding, perhaps on the same connection, says nothing about the current binding.
-  if (!isBoundTo(context, link.id) || !session.heartbeats.refused(message.number)) return;
-  switch (message.code) {
-    case 'RESUME':
-      session.unbind();
-      break;
-    case 'SUPERSEDED':
-      handleSuperseded(context);
-      break;
-    case 'ENDED':
-      context.sessionOver(message.reason ?? 'reclaimed');
-      break;
-    case 'NOT_IN_CONTROL':
-      links.refused(link.id, message.control ?? null, clocks.monotonicMs);
-      break;
-    case 'NO_QUORUM':
-      session.noteNoQuorum(clocks.monotonicMs);
-      break;
-  }
-}
-
-/**
- * Handles `SUPERSEDED`. If this client did not cause the newer epoch itself, a copy of the process did, and this client
- * loses all its grants (guarantee Q2 One connection).
- */
-function handleSuperseded(context: HandlerContext): void {
-  if (context.session.mayHaveNewerEpoch) context.session.seekNewerEpoch();
-  else context.sessionOver('superseded');
 }
 
 /** Handles the answer to a resume. It lists all existing grants, so any grant that it omits has ended. */
@@ -331,123 +258,4 @@ function stopEnding(context: HandlerContext, grant: string, reason: EndReason, n
 function end({ session }: HandlerContext, grant: string, reason: EndReason, note: string | undefined): void {
   const holding = session.holdings.get(grant);
   if (holding !== undefined) session.holdings.end(holding, reason, note);
-}
-
-function handleError(context: HandlerContext, link: ServerLink, message: ErrorMessage): void {
-  const { session, links, sessionless, clocks } = context;
-  const { id } = message;
-  const nowMs = clocks.monotonicMs;
-  links.lastBusy = message.code === 'BUSY' ? { message: message.message, atMs: nowMs } : undefined;
-  if (id === undefined || sessionless.refused(message)) return;
-  const control = message.control ?? null;
-  if (message.code === 'NOT_IN_CONTROL') links.refused(link.id, control, nowMs);
-  if (session.isResume(id)) {
-    link.hasBindingOut = false;
-    if (session.refused(id)) handleResumeError(context, message);
-    return;
-  }
-  const request = session.requests.byId(id);
-  if (request === undefined) return;
-  if (request.seq === 1) link.hasBindingOut = false;
-  // The answer to the newest copy counts.
-  if (request.copies.at(-1)?.id !== id) return;
-  request.refusal = { code: message.code, message: message.message };
-  switch (message.code) {
-    case 'SUPERSEDED':
-      // For a session that is no longer bound here this is expected: a later connection has taken over.
-      if (isBoundTo(context, link.id)) handleSuperseded(context);
-      break;
-    case 'RESUME':
-      if (isBoundTo(context, link.id)) session.unbind();
-      break;
-    case 'ENDED':
-    case 'UNKNOWN_SESSION':
-      handleEnded(context, request, message);
-      break;
-    case 'REFUSED':
-      // An earlier request was postponed, so this number came too early: repeat both.
-      if (session.requests.hasEarlier(request)) session.requests.repeat(request, nowMs + context.repeatAfterMs);
-      else handleFinalError(context, request, message);
-      break;
-    case 'NOT_IN_CONTROL':
-      session.requests.repeat(request, nowMs);
-      break;
-    case 'BUSY':
-      request.busyCount += 1;
-      request.isWithheld = message.details?.reason === 'NOT_OPEN_YET';
-      session.requests.repeat(
-        request,
-        nowMs + busyBackoffMs(request.busyCount, context.repeatAfterMs, context.entropy),
-      );
-      break;
-    default:
-      if (message.code === 'NO_QUORUM' || message.code === 'NOT_READY') session.noteNoQuorum(nowMs);
-      if (message.retryable) session.requests.repeat(request, nowMs + context.repeatAfterMs);
-      else handleFinalError(context, request, message);
-  }
-}
-
-function handleResumeError(context: HandlerContext, message: ErrorMessage): void {
-  const { session, clocks } = context;
-  switch (message.code) {
-    case 'ENDED':
-    case 'UNKNOWN_SESSION':
-    case 'REFUSED':
-      context.sessionOver(message.reason ?? (message.code === 'UNKNOWN_SESSION' ? 'recovered' : 'reclaimed'));
-      break;
-    case 'SUPERSEDED':
-      context.sessionOver('superseded');
-      break;
-    case 'NOT_IN_CONTROL':
-      session.resumeFailed(clocks.monotonicMs);
-      break;
-    case 'BUSY':
-      session.resumeFailed(
-        clocks.monotonicMs + busyBackoffMs(session.resumeAttempts, context.repeatAfterMs, context.entropy),
-      );
-      break;
-    default:
-      session.resumeFailed(clocks.monotonicMs + context.repeatAfterMs);
-  }
-}
-
-/**
- * Handles `ENDED` and `UNKNOWN_SESSION`: either the request's result has ended, or the whole session. If the session
- * may have grants, a resume finds out which. A request that was sent only once has no earlier result, and a session
- * whose first request was never answered has no other grants.
- */
-function handleEnded(context: HandlerContext, request: Request, message: ErrorMessage): void {
-  const { session, checkouts, clocks } = context;
-  const isCheckout = asksForSeats(request);
-  const isAtStake =
-    request.seq > 1 && (session.holdings.size > 0 || checkouts.queuedCount > 0 || request.copies.length > 1);
-  if (isCheckout && !isAtStake) {
-    context.sessionOver(message.reason ?? 'reclaimed');
-    return;
-  }
-  session.requests.answered(request);
-  if (isCheckout) {
-    const abandoned = checkouts.again(request.seq, request, session, clocks.monotonicMs);
-    if (abandoned !== undefined)
-      context.sessionless.sendAndForget({ t: 'return', borrow: abandoned }, clocks.monotonicMs);
-  } else finish(context, request);
-  if (isCheckout || message.code === 'UNKNOWN_SESSION') session.unbind();
-}
-
-function handleFinalError(context: HandlerContext, request: Request, message: ErrorMessage): void {
-  const { session, checkouts } = context;
-  session.requests.answered(request);
-  if (!asksForSeats(request)) {
-    finish(context, request);
-    return;
-  }
-  checkouts.refused(request, {
-    code: 'REFUSED',
-    message: `The server refused the ${request.body.t}: ${message.message}`,
-    details: { ...message.details, code: message.code },
-  });
-  if (message.code === 'REFUSED') return;
-  // Any other error comes before the log, so a first request has begun no session.
-  if (request.seq === 1) context.sessionOver('reclaimed');
-  else session.requests.fillGap(request);
 }

@@ -1,6 +1,6 @@
 // What a client's grants and calls need from the servers at the moment.
 import type { Closing } from './closing.ts';
-import type { HandlerContext } from './message-handlers.ts';
+import type { HandlerContext } from './handler-context.ts';
 import type { Need } from './servers/silence.ts';
 
 /** Whether a grant or a call needs the session. */

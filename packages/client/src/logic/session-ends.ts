@@ -1,5 +1,5 @@
 import type { EndReason } from '@lic/core';
-import type { HandlerContext } from './message-handlers.ts';
+import type { HandlerContext } from './handler-context.ts';
 import { isSessionWanted } from './needs.ts';
 import { idleSessionFraction } from './timing.ts';
 

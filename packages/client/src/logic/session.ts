@@ -9,7 +9,8 @@ import { Holdings } from './grants/holdings.ts';
 import { Heartbeats } from './heartbeats.ts';
 import type { Clocks, LinkId } from './inputs.ts';
 import type { Emit } from './outputs.ts';
-import type { ServerLink, ServerLinks } from './servers/server-links.ts';
+import type { ServerLink } from './servers/server-link.ts';
+import type { ServerLinks } from './servers/server-links.ts';
 
 /** The connection that the session is bound to, with the term of its server at the time. */
 export interface BoundLink {

@@ -5,7 +5,8 @@ import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
 import type { CallOutput, Emit, Failure } from '../outputs.ts';
-import type { ServerLink, ServerLinks } from '../servers/server-links.ts';
+import type { ServerLink } from '../servers/server-link.ts';
+import type { ServerLinks } from '../servers/server-links.ts';
 
 /** How long a request waits for an answer before it goes to another server, ms. Admin requests are sent once. */
 const askElsewhereMs = 1_000;

@@ -3,7 +3,7 @@ import { versionSchema } from '@lic/core/internal';
 import type { WireConsumption, WireGrant } from '@lic/protocol/internal';
 import type { WantedFeature } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
-import type { ServerLink } from '../servers/server-links.ts';
+import type { ServerLink } from '../servers/server-link.ts';
 import type { Holding } from './holding.ts';
 import type { Holdings, Offer } from './holdings.ts';
 import { findCover, type KnownLicenses, type Licensed } from './known-license.ts';

@@ -1,7 +1,8 @@
 import type { ServerMessage } from '@lic/protocol/internal';
-import { type HandlerContext, handleMessage, recheckSession } from '../message-handlers.ts';
+import type { HandlerContext } from '../handler-context.ts';
+import { handleMessage, recheckSession } from '../message-handlers.ts';
 import type { Emit } from '../outputs.ts';
-import type { GrantingMessage, ServerLink } from '../servers/server-links.ts';
+import type { GrantingMessage, ServerLink } from '../servers/server-link.ts';
 import { expiryFetchLeadMs } from '../timing.ts';
 import type { KnownLicenses } from './known-license.ts';
 

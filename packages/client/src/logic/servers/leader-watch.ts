@@ -3,7 +3,8 @@ import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Emit } from '../outputs.ts';
 import { idleSearchMs, idleSearchPauseMs, leaderGraceMs, probeAfterMs, probeAnswerMs } from '../timing.ts';
 import { permanentFailure } from './failures.ts';
-import type { ServerLink, ServerLinks } from './server-links.ts';
+import type { ServerLink } from './server-link.ts';
+import type { ServerLinks } from './server-links.ts';
 
 /** Whether a client has a leader. `sinceMs` is when it began to look for one, monotonic ms. */
 export type WatchState =

@@ -1,6 +1,6 @@
 import { SmallMap } from '@lic/interfaces/internal';
 import type { ServerState, WelcomeMessage } from '@lic/protocol';
-import type { ControlHint, ServerMessage } from '@lic/protocol/internal';
+import type { ControlHint } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
@@ -9,52 +9,7 @@ import { swallowedDialMsMin } from '../timing.ts';
 import { AddressBook, type AddressBookParts, byPreference, isNetworkFailure } from './address-book.ts';
 import { Dials, type DialTiming } from './dials.ts';
 import { Lookups } from './lookups.ts';
-
-/** An answer that may be accepted only under a verified license. */
-export type GrantingMessage = Extract<ServerMessage, { t: 'granted' | 'resumed' | 'consumed' | 'borrowed' }>;
-
-/** A connection to a verified server. */
-export interface ServerLink {
-  readonly id: LinkId;
-  readonly server: { readonly key: string; readonly name: string; readonly rank: number };
-  readonly address: string;
-  state: ServerState;
-  term: number;
-  control: ControlHint | null;
-  /** Since when the server has named the current `control` as leader, monotonic ms. */
-  hintedSinceMs: number;
-  /** Whether an answer is overdue. If so, any other connection to a leader is preferred. */
-  isStale: boolean;
-  /** Whether no message has arrived since an answer became overdue. */
-  isSilent: boolean;
-  /** When a probe was sent that no message has followed, monotonic ms; Infinity if there is none. */
-  probedMs: number;
-  /** Since when a request without a session has had no message after it, monotonic ms; Infinity if none has. */
-  askedMs: number;
-  /** When the last message arrived, monotonic ms. */
-  heardMs: number;
-  /**
-   * Since when another server has named this server as leader of a term that this link has not reported, monotonic ms.
-   */
-  doubtedSinceMs: number | null;
-  /** Whether a binding on this link is unanswered, so that the servers may regard it as the session's connection. */
-  hasBindingOut: boolean;
-  /** Whether the server says that it relays requests to the leader. */
-  relays: boolean;
-  /** Whether the server honors a request's `user`, `project` and `label`. */
-  hasHolderFields: boolean;
-  /** Whether the server asks to be avoided. */
-  isAvoided: boolean;
-  /** The time from the dial to the welcome, ms. */
-  readonly roundTripMs: number;
-  /** When the connection was opened, monotonic ms. */
-  readonly upMs: number;
-  licenses: KnownLicenses;
-  /** When the server's license was last fetched, by the wall clock, ms. */
-  fetchedWallMs: number;
-  /** The pending license fetch, with the message that needs the license and the messages that arrived after it. */
-  fetch: { readonly cause: GrantingMessage | undefined; readonly later: ServerMessage[] } | null;
-}
+import { type ControlReport, isBetter, newLink, noteReport, type ServerLink } from './server-link.ts';
 
 /** How long a search waits for a slow server before it dials another. */
 export interface SearchTiming extends DialTiming {
@@ -270,7 +225,7 @@ export class ServerLinks {
     const nowMs = clocks.monotonicMs;
     const endpoint = this.#dials.succeeded(id);
     if (endpoint === undefined) return undefined;
-    const { server, state, term, control } = welcome;
+    const { server, control } = welcome;
     endpoint.key = server.key;
     endpoint.failure = null;
     endpoint.isStranger = false;
@@ -278,30 +233,7 @@ export class ServerLinks {
     endpoint.timeouts = 0;
     endpoint.roundTripMs = nowMs - this.#blocked.shift(endpoint.dialledMs);
     endpoint.isAvoided = welcome.avoid === true;
-    const link: ServerLink = {
-      id,
-      server,
-      address: endpoint.address,
-      state,
-      term,
-      control,
-      hintedSinceMs: nowMs,
-      isStale: false,
-      isSilent: false,
-      probedMs: Infinity,
-      askedMs: Infinity,
-      heardMs: nowMs,
-      doubtedSinceMs: null,
-      hasBindingOut: false,
-      relays: welcome.relays === true,
-      hasHolderFields: welcome.holderFields === true,
-      isAvoided: welcome.avoid === true,
-      roundTripMs: endpoint.roundTripMs,
-      upMs: nowMs,
-      licenses,
-      fetchedWallMs: clocks.wallMs,
-      fetch: null,
-    };
+    const link = newLink({ id, endpoint, welcome, licenses, clocks });
     const twin = [...this.#open.values()].find((other) => other.server.key === server.key && !other.isStale);
     this.#open.set(id, link);
     this.#dials.reviewSecond();
@@ -349,21 +281,10 @@ export class ServerLinks {
   }
 
   /** Records a server's report of a leader change. */
-  control(
-    id: LinkId,
-    report: Pick<WelcomeMessage, 'state' | 'term' | 'control' | 'relays' | 'avoid' | 'holderFields'>,
-    nowMs: number,
-  ): void {
+  control(id: LinkId, report: ControlReport, nowMs: number): void {
     const link = this.#open.get(id);
     if (link === undefined) return;
-    if (report.control?.key !== link.control?.key) link.hintedSinceMs = nowMs;
-    link.state = report.state;
-    link.term = report.term;
-    link.control = report.control;
-    link.relays = report.relays === true;
-    link.hasHolderFields = report.holderFields === true;
-    link.isAvoided = report.avoid === true;
-    link.doubtedSinceMs = null;
+    noteReport(link, report, nowMs);
     this.hint(report.control, nowMs);
     this.#doubt(link, nowMs);
   }
@@ -443,8 +364,3 @@ export class ServerLinks {
 
 /** Servers in these states learn the leader as soon as it is elected. */
 const knowsLeader: ReadonlySet<ServerState> = new Set(['in-control', 'standby', 'candidate']);
-
-function isBetter(link: ServerLink, than: ServerLink): boolean {
-  if (link.isStale !== than.isStale) return !link.isStale;
-  return link.term > than.term || (link.term === than.term && link.id > than.id);
-}

@@ -13,7 +13,8 @@ import {
 } from '../timing.ts';
 import type { WatchState } from './leader-watch.ts';
 import type { ReconnectDelay } from './reconnect-delay.ts';
-import type { SearchTiming, ServerLink, ServerLinks } from './server-links.ts';
+import type { ServerLink } from './server-link.ts';
+import type { SearchTiming, ServerLinks } from './server-links.ts';
 import { callSilenceMsMax, type Need, type SilenceFacts, slowAfterMs, staleAfterMs } from './silence.ts';
 
 /** The state that determines connections and bindings. */
