@@ -16,6 +16,8 @@ export default {
       // Only Node loads the ledger lazily: a page's bundler would write further files for it.
       'standalone/lazy-open-license': 'src/standalone/lazy-open-license.ts',
       'standalone/open-license': 'src/standalone/open-license.ts',
+      'tracing/node': 'src/tracing/node.ts',
+      'tracing/web': 'src/tracing/web.ts',
       'crypto/node': '../core/src/crypto/node.ts',
       'crypto/web': '../core/src/crypto/web.ts',
     },

@@ -97,6 +97,9 @@ export class BreakingChanges {
     const { old, now } = pair;
     // What a generic type stands for is unknown until a program uses it.
     if (old.flags & now.flags & (ts.TypeFlags.Instantiable | ts.TypeFlags.UniqueESSymbol)) return [];
+    // A program that passes no argument for a new type parameter gets its default.
+    const byDefault = now.isTypeParameter() ? now.getDefault() : undefined;
+    if (byDefault !== undefined) return this.#compare({ old, now: byDefault }, maker, path);
     // Nobody reads a result of the type `void`.
     if ((maker === 'package' ? old : now).flags & ts.TypeFlags.Void) return [];
     if (old.isUnion() || now.isUnion()) return this.#unions(pair, maker, path);

@@ -93,6 +93,8 @@ const changes: readonly (readonly [before: string, after: string, ...found: stri
   ['const e = (_: { a: 1 }) => {}', 'const e = (_: { a?: 1; b?: 1 }) => {}'],
   ['const f = async () => [{ a: 1 }]', "const f = async () => [{ a: '1' }]", '@lic/sample.f().a has another type'],
   ['interface G { a: string }', 'interface G { a?: string }', 'G.a may be absent'],
+  ['interface M { run(a: string): void }', 'interface M<A extends string = string> { run(a: A): void }'],
+  ['interface N { run(a: string): void }', 'interface N<A = 1> { run(a: A): void }', 'N.run(a) has another type'],
   ["type H = 'a' | 'b'", "type H = 'a' | 'c'", 'H lacks the variant "b"'],
   ["type I = { t: 'a' } | { t: 'b' }", "type I = { t: 'a'; n: 1 } | { t: 'b' } | { t: 'c' }"],
   ["type J = { t: 'a'; n: 1 } | { t: 'b' }", "type J = { t: 'a' } | { t: 'b'; n: 1 }", 'J.n is missing'],

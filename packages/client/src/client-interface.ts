@@ -8,12 +8,14 @@ import type { Health } from './health.ts';
 import type { LicensedFeature } from './licenses/licensed-features.ts';
 import type { ClientEvent } from './logic/outputs.ts';
 import type {
+  AbortOptions,
   BookOptions,
   BorrowOptions,
   CheckoutAllOptions,
   CheckoutOptions,
   ConsumeOptions,
   FeatureRequest,
+  StatusOptions,
 } from './options/options.ts';
 
 /**
@@ -44,8 +46,10 @@ export interface AdminResult {
  * it frees its seats if it is connected. It handles no signals, so call {@link Client.close} in your handlers for
  * SIGINT and SIGTERM. Heartbeats share the event loop with your code: blocking it for three quarters of a lease may
  * lose the seats.
+ *
+ * @typeParam Feature The names of the product's features. With it, a misspelled name is a compile error.
  */
-export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
+export interface Client<Feature extends string = string> extends Listenable<ClientEvents>, AsyncDisposable {
   /**
    * Connects to the leader and verifies it, without taking a seat. Other calls connect on their own, so use this one to
    * find a wrong address at startup, or to speed up the first checkout. Whatever its outcome, the client then watches
@@ -53,7 +57,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    *
    * @throws `NO_SERVER` or `NO_QUORUM` after `controlWaitMs`, `SERVER_NOT_TRUSTED`, or the reason of `options.signal`.
    */
-  connect(options?: { readonly signal?: AbortSignal }): Promise<void>;
+  connect(options?: AbortOptions): Promise<void>;
   /**
    * Tells whether the client can ask for seats. It returns immediately, and never throws.
    *
@@ -88,17 +92,17 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * }
    * ```
    */
-  checkout(feature: string, options?: CheckoutOptions): Promise<Grant>;
+  checkout(feature: Feature, options?: CheckoutOptions): Promise<Grant>;
   /**
    * Takes seats of 1 to 32 different features, all or none, without waiting in a queue. Resolves to the grants in the
    * order of `wanted`; each is checked in separately. Rejects like {@link Client.checkout}, with the denial of the
    * first feature that was denied.
    */
-  checkoutAll(wanted: readonly FeatureRequest[], options?: CheckoutAllOptions): Promise<readonly Grant[]>;
+  checkoutAll(wanted: readonly FeatureRequest<Feature>[], options?: CheckoutAllOptions): Promise<readonly Grant[]>;
   /**
    * Checks out a feature, runs `operation` with the grant, and checks the grant in, even if the operation throws.
    * Resolves to the operation's result. Losing the seat does not interrupt the operation, so it should watch
-   * {@link Grant.signal}.
+   * {@link Grant.signal}, which also aborts with `options.signal`.
    *
    * The operation runs once, and starts only with half of the lease left. If the process has stalled since the
    * request, the client first confirms the seat, or checks out again if the seat was reclaimed.
@@ -110,7 +114,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * ```
    */
   withLicense<Result>(
-    feature: string,
+    feature: Feature,
     operation: (grant: Grant) => Promise<Result> | Result,
     options?: CheckoutOptions,
   ): Promise<Result>;
@@ -133,63 +137,65 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * await client.borrow('compare', { store, for: 5 * 86_400_000 });
    * ```
    */
-  borrow(feature: string, options: BorrowOptions): Promise<NewBorrow>;
+  borrow(feature: Feature, options: BorrowOptions): Promise<NewBorrow>;
   /**
    * Disables the borrow in `store`, and then returns its seats to the servers. Any host may return a borrow, and an
    * empty store is no error. If no server answers, the borrow stays disabled, and the next call completes the return.
+   * If `options.signal` aborts during the call, the return continues in the background.
    *
    * @throws `BORROW_NOT_RETURNABLE` if the license does not allow the return. The borrow then stays valid; open it
    * again if its signal has aborted. `details` has its expiry as `untilMs`, and `returnableAtMs` if a return becomes
    * possible before then.
    */
-  returnBorrow(store: BorrowStore): Promise<void>;
+  returnBorrow(store: BorrowStore, options?: AbortOptions): Promise<void>;
   /**
    * Presents the borrow in `store` to servers that may have lost it in a recovery, so that they count its seats again.
    *
    * @throws `BORROW_UNKNOWN` if the store has no borrow. `REFUSED` if the servers don't accept it, or if its licenses
    * are too long for one message (about 3 000 features). The borrow stays valid then.
    */
-  presentBorrow(store: BorrowStore): Promise<void>;
+  presentBorrow(store: BorrowStore, options?: AbortOptions): Promise<void>;
   /**
    * Uses up units of a metered feature, exactly once. Rejects like {@link Client.checkout}, with `USED_UP` if too few
    * are left. After another error, units that a server may have counted are given back if a server is reached within
    * another `controlWaitMs`.
    */
-  consume(feature: string, options?: ConsumeOptions): Promise<Consumed>;
+  consume(feature: Feature, options?: ConsumeOptions): Promise<Consumed>;
   /**
    * Fetches the status report that `lic status --json` prints, through any server. Users and hosts are unmasked if
    * `token` is the admin token of the server that is asked.
    */
-  status(options?: { readonly token?: string }): Promise<StatusReport>;
+  status(options?: StatusOptions): Promise<StatusReport>;
   /**
    * Sends an administrative request once, to any server. `token` must be valid at that server, so use `connectTo` to
-   * choose one. The token signs the request and is never sent.
+   * choose one. The token signs the request and is never sent. An aborted request may still be carried out if it
+   * was sent already.
    */
-  admin(request: AdminRequest, token: string): Promise<AdminResult>;
+  admin(request: AdminRequest, token: string, options?: AbortOptions): Promise<AdminResult>;
   /**
    * Checks in all grants and closes all connections. It waits at most 2 s, or 5 s if it has to replace a silent
-   * connection. It never rejects, and may be repeated.
+   * connection. It may be repeated, and rejects only if `options.signal` aborts. The client then still closes.
    */
-  close(): Promise<void>;
+  close(options?: AbortOptions): Promise<void>;
   /** Calls {@link Client.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** A client that can also book seats for jobs, as a scheduler does. */
-export interface BookingClient extends Client {
+export interface BookingClient<Feature extends string = string> extends Client<Feature> {
   /**
    * Books seats of all the features or of none, for clients that have `options.key` as their `booking` option. The
    * returned grants only reserve the seats, and permit no work. Check them in to release the booking. Rejects like
    * {@link Client.checkout}.
    */
-  book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]>;
+  book(wanted: readonly FeatureRequest<Feature>[], options: BookOptions): Promise<readonly Grant[]>;
 }
 
 /** The client that {@link createClient} returns. */
-export interface ProductClient extends BookingClient {
+export interface ProductClient<Feature extends string = string> extends BookingClient<Feature> {
   /**
    * Lists the licensed features, including expired ones, for an About box. The call takes no seat and starts no trial.
    * The list is empty with `insecure`, which verifies no license. Rejects like {@link Client.checkout}.
    */
-  features(): Promise<readonly LicensedFeature[]>;
+  features(options?: AbortOptions): Promise<readonly LicensedFeature[]>;
 }

@@ -1,10 +1,12 @@
 import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { withClientTraced } from '#tracing';
 import type { BorrowReturns } from './borrow/borrow-returns.ts';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
 import { Borrowing, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
+import { unlessAborted } from './calls/aborts.ts';
 import type { Consumed } from './calls/consumed.ts';
 import { Delivery } from './calls/delivery.ts';
 import { type CallOptions, PendingCalls } from './calls/pending-calls.ts';
@@ -25,12 +27,12 @@ import type { CallId, Clocks, SessionlessRequest, Wanted } from './logic/inputs.
 import type { CallOutput } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
 import {
+  checkAbortOptions,
   checkCall,
   checkClientOptions,
   checkedEnd,
   checkedRequest,
   checkedSeveral,
-  checkOptions,
   checkStore,
   invalid,
 } from './options/arguments.ts';
@@ -38,6 +40,7 @@ import { checkedKey, shownKey } from './options/booking-key.ts';
 import { checkedLogger } from './options/client-logger.ts';
 import { namesOf } from './options/option-names.ts';
 import {
+  type AbortOptions,
   acceptedTimeoutMsDefault,
   agentDefault,
   type BookOptions,
@@ -48,6 +51,7 @@ import {
   type ConsumeOptions,
   connectTimeoutMsDefault,
   type FeatureRequest,
+  type StatusOptions,
 } from './options/options.ts';
 import { checkedRevoked } from './options/revoked.ts';
 import { originOf, withOrigin } from './options/servers-origin.ts';
@@ -60,6 +64,7 @@ import { checkedTrust } from './options/vendor-keys.ts';
  * The client does not connect before its first call. For license files, trials and license keys, use `createClient` of
  * `@lic/client/node`.
  *
+ * @typeParam Feature The names of the product's features, such as `'compare' | 'merge'`. Default: any name.
  * @throws `INVALID_ARGUMENT` for an invalid or unknown option, or `ADDRESS_INVALID` if no transport serves one of the
  * addresses.
  * @example
@@ -77,9 +82,9 @@ import { checkedTrust } from './options/vendor-keys.ts';
  * await client.close();
  * ```
  */
-export function createClient(options: ClientOptions): ProductClient {
+export function createClient<Feature extends string = string>(options: ClientOptions): ProductClient<Feature> {
   checkClientOptions(options);
-  return new LicenseClient(options);
+  return withClientTraced(new LicenseClient(options));
 }
 
 /** A client of one set of servers, with the parts of it that its owner needs and a product must not see. */
@@ -101,7 +106,6 @@ export const clientEventNames = namesOf<ClientEvents>({
   moving: true,
   serverRefused: true,
 });
-const statusOptions = new Set(['token']);
 
 class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #runtime: Runtime;
@@ -210,8 +214,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     });
   }
 
-  async connect(options: { readonly signal?: AbortSignal } = {}): Promise<void> {
-    checkCall('connect', options);
+  async connect(options: AbortOptions = {}): Promise<void> {
+    checkAbortOptions('connect', options);
     await this.#call((call) => this.#driver.input({ kind: 'connect', call }), options);
   }
 
@@ -224,6 +228,10 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   }
 
   checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
+    return this.#takeAndKeep(feature, options);
+  }
+
+  #takeAndKeep(feature: string, options: CheckoutOptions): Promise<Grant> {
     const retaken = this.#retaken;
     const taken = this.#take(feature, options);
     return retaken ? taken.then((grant) => retaken.keep(grant, options)) : taken;
@@ -253,7 +261,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const holder = { user, project, label };
     const [first, ...more] = checkedSeveral(wanted);
     if (first === undefined) return [];
-    if (more.length === 0) return [await this.checkout(first.feature, { ...wanted[0], ...holder, signal, failFast })];
+    if (more.length === 0)
+      return [await this.#takeAndKeep(first.feature, { ...wanted[0], ...holder, signal, failFast })];
     const grants = await this.#call<readonly Grant[]>(
       (call) =>
         this.#driver.input({ kind: 'checkout', call, wanted: { ...first, ...holder, more, waitMs: 0, failFast } }),
@@ -290,15 +299,17 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.#call<Consumed>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal });
   }
 
-  async returnBorrow(store: BorrowStore): Promise<void> {
+  async returnBorrow(store: BorrowStore, options: AbortOptions = {}): Promise<void> {
+    checkAbortOptions('returnBorrow', options);
     this.#requireVendorKey();
     checkStore(store);
-    await this.#borrowing.returns.giveBack(store);
+    await unlessAborted(this.#borrowing.returns.giveBack(store), options.signal);
   }
 
-  async presentBorrow(store: BorrowStore): Promise<void> {
+  async presentBorrow(store: BorrowStore, options: AbortOptions = {}): Promise<void> {
+    checkAbortOptions('presentBorrow', options);
     checkStore(store);
-    await this.#borrowing.returns.present(store);
+    await unlessAborted(this.#borrowing.returns.present(store), options.signal);
   }
 
   withLicense<Result>(
@@ -310,30 +321,33 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return withLicenseOf(parts)(feature, operation, options);
   }
 
-  async status(options: { readonly token?: string } = {}): Promise<StatusReport> {
-    checkOptions(options, 'status', statusOptions);
-    const message = await this.#ask({ t: 'status', ...options });
+  async status(options: StatusOptions = {}): Promise<StatusReport> {
+    checkCall('status', options);
+    const { signal, ...request } = options;
+    const message = await this.#ask({ t: 'status', ...request }, { signal });
     return message.t === 'statusAnswer' ? message.report : unexpected(message.t);
   }
 
-  async features(): Promise<readonly LicensedFeature[]> {
-    await this.status();
+  async features(options: AbortOptions = {}): Promise<readonly LicensedFeature[]> {
+    checkAbortOptions('features', options);
+    await this.status(options);
     const { license } = this.#trust;
     return license ? listFeatures(license.entitlements, { kind: 'server' }) : [];
   }
 
-  async admin(request: AdminRequest, token: string): Promise<AdminResult> {
-    const message = await this.#ask({ t: 'admin', token, request });
+  async admin(request: AdminRequest, token: string, options: AbortOptions = {}): Promise<AdminResult> {
+    checkAbortOptions('admin', options);
+    const message = await this.#ask({ t: 'admin', token, request }, options);
     return message.t === 'adminAnswer' ? { message: message.message, result: message.result } : unexpected(message.t);
   }
 
-  close(): Promise<void> {
+  close(options?: AbortOptions): Promise<void> {
     this.#retaken?.close();
     this.#closed ??= Promise.all([
       this.#call<void>((call) => this.#driver.input({ kind: 'close', call, hasWaited: this.#disposals.isOverdue })),
       this.#borrowedGrants.close(),
     ]).then(() => undefined);
-    return this.#closed;
+    return unlessAborted(this.#closed, options?.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -11,6 +11,7 @@
  */
 
 export type { HostFacts, SeatsTaken } from '@lic/core';
+export { isLicError, LicError } from '@lic/interfaces';
 export { openLicense } from '#open-license';
 export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';
@@ -29,6 +30,7 @@ export type { Health, HealthState } from './health.ts';
 export type { LicensedFeature } from './licenses/licensed-features.ts';
 export type { GrantState } from './logic/grants/holding.ts';
 export type {
+  AbortOptions,
   BookOptions,
   BorrowOptions,
   CheckoutAllOptions,
@@ -41,8 +43,10 @@ export type {
   Identity,
   Revoked,
   SeatOptions,
+  StatusOptions,
   TrustOptions,
 } from './options/options.ts';
 export type { LicenseStore, Machine } from './standalone/license-store.ts';
 export type { Seats } from './standalone/local-calls.ts';
 export type { OpenLicense, OpenLicenseOptions } from './standalone/open-license.ts';
+export type { CallTrace } from './tracing/call-trace.ts';

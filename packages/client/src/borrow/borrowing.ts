@@ -1,6 +1,7 @@
 import type { BorrowToken, VendorKeys } from '@lic/core';
 import { isSameHostName } from '@lic/core/internal';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
+import { onAbort } from '../calls/aborts.ts';
 import { isDenialError } from '../errors/errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { SessionlessRequest, Wanted, WantedFeature } from '../logic/inputs.ts';
@@ -69,17 +70,31 @@ export class Borrowing {
   }
 
   borrow(wanted: BorrowRequest): Promise<NewBorrow> {
-    // Two concurrent calls would both find the store empty, and borrow twice.
-    return runSerially(wanted.store, () => this.#borrow(wanted));
+    const { store, signal } = wanted;
+    return new Promise((resolve, reject) => {
+      // An abort ends the wait for the store's other calls, and for the return of its old borrow. Later, the request
+      // itself follows the signal, so that a borrow that is being saved is never reported as aborted.
+      const unlisten = signal ? onAbort(signal, () => reject(signal.reason)) : () => {};
+      // Two concurrent calls would both find the store empty, and borrow twice.
+      runSerially(store, () => this.#borrow(wanted, unlisten))
+        .finally(unlisten)
+        .then(resolve, reject);
+    });
   }
 
-  async #borrow(request: BorrowRequest): Promise<NewBorrow> {
+  async #borrow(request: BorrowRequest, onEmptied: () => void): Promise<NewBorrow> {
     const { runtime } = this.#parts;
     const empty = await this.#planEmptying(request.store);
     // The clock is checked first, so that a wrong clock neither takes a seat nor returns a valid borrow.
     const serversMs = await this.#serversMs(request.signal);
     const clockAheadMs = serversMs === undefined ? undefined : checkClock(runtime.now(), serversMs, request.ends);
-    const borrow = await this.#replace(request, empty);
+    const borrow = await this.#replace(request, async () => {
+      try {
+        await empty?.();
+      } finally {
+        onEmptied();
+      }
+    });
     if (clockAheadMs === undefined) return borrow;
     return { ...borrow, clockAheadMs, leftMs: Math.max(0, borrow.untilMs - Math.max(borrow.sinceMs, runtime.now())) };
   }
@@ -93,10 +108,10 @@ export class Borrowing {
     return Date.parse(time ?? '') || undefined;
   }
 
-  async #replace(request: BorrowRequest, empty: Emptying): Promise<NewBorrow> {
+  async #replace(request: BorrowRequest, empty: () => Promise<void>): Promise<NewBorrow> {
     const { store, signal } = request;
     try {
-      await empty?.();
+      await empty();
     } catch (error) {
       if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
       return this.#fetchUnanswered(request, error);

@@ -5,6 +5,7 @@ import { boundToCaller } from '../events/async-context.ts';
 import type { CallId } from '../logic/inputs.ts';
 import type { Failure } from '../logic/outputs.ts';
 import type { CheckoutOptions } from '../options/options.ts';
+import { onAbort } from './aborts.ts';
 import { StackBudget } from './stack-budget.ts';
 
 export type CallOptions = Pick<CheckoutOptions, 'signal' | 'onQueued'>;
@@ -39,6 +40,7 @@ export class PendingCalls {
     const call = this.#nextCall++;
     const site = this.#stacks.take() ? new Error() : undefined;
     return new Promise<Value>((resolve, reject) => {
+      signal?.throwIfAborted();
       const unlisten = signal && this.#giveUpOn(signal, call);
       this.#calls.set(call, { resolve, reject, onQueued: onQueued && boundToCaller(onQueued), unlisten, site });
       begin(call);
@@ -71,8 +73,7 @@ export class PendingCalls {
       waiting.reject(signal.reason);
       this.#onAborted(call);
     };
-    signal.addEventListener('abort', giveUp);
-    return () => signal.removeEventListener('abort', giveUp);
+    return onAbort(signal, giveUp);
   }
 }
 

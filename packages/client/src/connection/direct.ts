@@ -3,15 +3,18 @@ import type { AdminRequest, ClientMessage, ErrorMessage, StatusReport, WelcomeMe
 import type { ServerMessage } from '@lic/protocol/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
+import { unlessAborted } from '../calls/aborts.ts';
 import type { AdminResult } from '../client-interface.ts';
 import { ClientError } from '../errors/errors.ts';
-import { checkAccess } from '../options/arguments.ts';
+import { checkAccess, checkSignal } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import {
+  type AbortOptions,
   agentDefault,
   type ClientLogger,
   type ClientOptions,
   connectTimeoutMsDefault,
+  type StatusOptions,
   type TrustOptions,
 } from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
@@ -45,9 +48,9 @@ export interface ServerConnection extends AsyncDisposable {
   /** The server's first message, with its name, its state and the other servers' addresses. */
   readonly welcome: WelcomeMessage;
   /** Fetches the status report. With the server's admin token, users and hosts are not masked. */
-  status(options?: { readonly token?: string }): Promise<StatusReport>;
+  status(options?: StatusOptions): Promise<StatusReport>;
   /** Sends an administrative request, as {@link Client.admin} does. Some queries need no token. */
-  admin(request: AdminRequest, token?: string): Promise<AdminResult>;
+  admin(request: AdminRequest, token?: string, options?: AbortOptions): Promise<AdminResult>;
   /** Closes the connection. Further calls do nothing. */
   close(): void;
 }
@@ -108,7 +111,7 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
     else asked?.reject(refusalOf(message));
   });
 
-  const ask = (compose: (id: number) => ClientMessage): Promise<ServerMessage> =>
+  const send = (compose: (id: number) => ClientMessage): Promise<ServerMessage> =>
     new Promise((resolve, reject) => {
       const id = nextId++;
       const timer = setAnswerTimeout(runtime, answerTimeoutMs, (advice) => {
@@ -127,18 +130,22 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
       });
       opened.send(compose(id))?.catch((error: ClientError) => waiting.get(id)?.reject(error));
     });
+  const ask = (compose: (id: number) => ClientMessage, signal: AbortSignal | undefined): Promise<ServerMessage> => {
+    checkSignal(signal);
+    return unlessAborted(send(compose), signal);
+  };
   const unexpected = (message: ServerMessage): ClientError =>
     new ClientError('HANDSHAKE_FAILED', `${address} answered with "${message.t}", which does not match the request.`);
 
   return {
     welcome,
-    async status({ token } = {}) {
-      const message = await ask((id) => ({ t: 'status', id, ...(token === undefined ? {} : { token }) }));
+    async status({ token, signal } = {}) {
+      const message = await ask((id) => ({ t: 'status', id, ...(token === undefined ? {} : { token }) }), signal);
       if (message.t !== 'statusAnswer') throw unexpected(message);
       return message.report;
     },
-    async admin(request, token) {
-      const message = await ask((id) => ({ t: 'admin', id, token, request }));
+    async admin(request, token, { signal } = {}) {
+      const message = await ask((id) => ({ t: 'admin', id, token, request }), signal);
       if (message.t !== 'adminAnswer') throw unexpected(message);
       return { message: message.message, result: message.result };
     },

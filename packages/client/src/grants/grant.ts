@@ -1,10 +1,12 @@
 import type { EndReason, SeatsTaken } from '@lic/core';
 import type { Logger, Runtime } from '@lic/interfaces';
+import { onAbort, unlessAborted } from '../calls/aborts.ts';
 import { SeatLostError } from '../errors/seat-lost.ts';
 import { Emitter, type Listenable } from '../events/emitter.ts';
 import type { GrantState, Holding, SeatSource } from '../logic/grants/holding.ts';
 import type { GrantEvent } from '../logic/outputs.ts';
 import { namesOf } from '../options/option-names.ts';
+import type { AbortOptions } from '../options/options.ts';
 import { clockedAbort } from './clocked-abort.ts';
 
 export type { SeatSource };
@@ -109,6 +111,9 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
    * A signal that aborts as soon as {@link Grant.holds} is false. Reading `signal.aborted` checks the clocks, so it
    * works even in code that blocks the event loop. A resumed grant has a new signal, so read this property again for
    * each piece of work. The signal's `reason` is a {@link SeatLostError}.
+   *
+   * In the operation of `withLicense`, it also aborts with the call's own `signal`, and then has that one's reason. The
+   * seats stay held until the operation ends.
    */
   readonly signal: AbortSignal;
   /**
@@ -118,11 +123,12 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   active(): void;
   /**
    * Gives the seats back. The grant stops holding them at once, and the promise resolves when the servers have
-   * committed the checkin. Further calls return the same promise.
+   * committed the checkin. Further calls wait for the same checkin. `options.signal` ends only the wait: the seats are
+   * given back even if it has aborted already.
    *
    * @throws `NO_QUORUM` or `NO_SERVER` after `controlWaitMs`. The client then keeps trying in the background.
    */
-  checkin(): Promise<void>;
+  checkin(options?: AbortOptions): Promise<void>;
   /**
    * Checks the grant in, for `await using`. Unlike {@link Grant.checkin}, it never rejects and waits at most 2 s. A
    * slower checkin continues in the background.
@@ -171,6 +177,8 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   /** The controller of `signal`. It is created on first use, because most grants never need it. */
   #abort: AbortController | undefined;
   #isAborted = false;
+  /** The signal of the `withLicense` call that holds the grant. */
+  #callerSignal: AbortSignal | undefined;
   #checkin: Promise<void> | undefined;
 
   constructor(holding: Holding, parts: GrantParts) {
@@ -194,6 +202,13 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   static async confirm(grant: Grant, signal: AbortSignal | undefined): Promise<void> {
     const held = HeldGrant.#of(grant);
     await held.#parts.leases?.confirm(held.#holding, signal);
+  }
+
+  /** Lets `signal` abort the grant's own signal too, until the returned function is called. */
+  static abortWith(grant: Grant, signal: AbortSignal): () => void {
+    const held = HeldGrant.#of(grant);
+    held.#callerSignal = signal;
+    return onAbort(signal, () => held.#abortSignal());
   }
 
   static #of(grant: Grant): HeldGrant {
@@ -284,22 +299,26 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 
   get signal(): AbortSignal {
-    const { holds } = this;
-    if (this.#abort === undefined || (holds && this.#isAborted)) {
-      this.#abort = clockedAbort(() => this.holds);
+    const mayWork = this.#mayWork();
+    if (this.#abort === undefined || (mayWork && this.#isAborted)) {
+      this.#abort = clockedAbort(() => this.#mayWork());
       this.#isAborted = false;
-      if (!holds) this.#abortSignal();
+      if (!mayWork) this.#abortSignal();
     }
     return this.#abort.signal;
+  }
+
+  #mayWork(): boolean {
+    return this.holds && this.#callerSignal?.aborted !== true;
   }
 
   active(): void {
     this.#parts.active?.(this.#holding);
   }
 
-  checkin(): Promise<void> {
+  checkin(options?: AbortOptions): Promise<void> {
     this.#checkin ??= this.#parts.checkin(this.#holding.id);
-    return this.#checkin;
+    return unlessAborted(this.#checkin, options?.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -354,7 +373,8 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   #abortSignal(): boolean {
     if (this.#abort === undefined || this.#isAborted) return false;
     this.#isAborted = true;
-    this.#abort.abort(new SeatLostError(this.#holding.feature, this.#holding.end));
+    const caller = this.#callerSignal;
+    this.#abort.abort(caller?.aborted ? caller.reason : new SeatLostError(this.#holding.feature, this.#holding.end));
     return true;
   }
 }

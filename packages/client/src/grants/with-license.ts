@@ -39,7 +39,12 @@ export function withLicenseOf({ runtime, checkout, retaken }: WithLicenseParts):
     }
     await using grant = retaken?.keep(taken, options) ?? taken;
     options.signal?.throwIfAborted();
-    return await operation(grant);
+    const unlisten = options.signal ? HeldGrant.abortWith(grant, options.signal) : undefined;
+    try {
+      return await operation(grant);
+    } finally {
+      unlisten?.();
+    }
   };
 }
 

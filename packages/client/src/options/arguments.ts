@@ -6,6 +6,7 @@ import { ClientError } from '../errors/errors.ts';
 import type { WantedFeature } from '../logic/inputs.ts';
 import { optionNames } from './option-names.ts';
 import type {
+  AbortOptions,
   BorrowOptions,
   CheckoutOptions,
   ClientOptions,
@@ -75,7 +76,7 @@ export function checkOptions(options: unknown, call: string, known: ReadonlySet<
  * aborted.
  */
 export function checkCall(
-  call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow' | 'connect',
+  call: 'checkout' | 'checkoutAll' | 'book' | 'consume' | 'borrow' | 'status',
   options: CheckoutOptions,
 ): void {
   checkOptions(options, call, optionNames[call]);
@@ -84,6 +85,19 @@ export function checkCall(
   if (wait !== undefined) checkNumber(wait, 'wait', 0, protocolLimits.waitMsMax);
   if (failFast !== undefined && typeof failFast !== 'boolean') throw mustBe('failFast', 'true or false', failFast);
   if (onQueued && typeof onQueued !== 'function') throw mustBe('onQueued', 'a function', onQueued);
+  checkSignal(signal);
+}
+
+const abortOptionNames: ReadonlySet<string> = new Set(['signal']);
+
+/** As {@link checkCall}, for a call whose only option is `signal`. */
+export function checkAbortOptions(call: string, options: AbortOptions): void {
+  checkOptions(options, call, abortOptionNames);
+  checkSignal(options.signal);
+}
+
+/** Throws the signal's reason if it is already aborted. */
+export function checkSignal(signal: AbortSignal | undefined): void {
   if (signal && typeof signal.throwIfAborted !== 'function') throw mustBe('signal', 'an AbortSignal', signal);
   signal?.throwIfAborted();
 }

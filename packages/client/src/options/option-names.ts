@@ -6,6 +6,7 @@ import type {
   ClientOptions,
   ConsumeOptions,
   FeatureRequest,
+  StatusOptions,
 } from './options.ts';
 
 /** The names of all options of a type. The compiler refuses a list that lacks one. */
@@ -56,7 +57,7 @@ export const optionNames = {
     onQueued: true,
   }),
   checkoutAll: namesOf<CheckoutAllOptions>({ ...holder, signal: true, failFast: true }),
-  connect: new Set(['signal']),
+  status: namesOf<StatusOptions>({ token: true, signal: true }),
   book: namesOf<BookOptions>({ key: true, takeOver: true, wait: true, signal: true, onQueued: true }),
   consume: namesOf<ConsumeOptions>({ ...request, ...holder, signal: true }),
   borrow: namesOf<BorrowOptions>({ ...request, store: true, for: true, until: true, signal: true }),

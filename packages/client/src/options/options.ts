@@ -54,10 +54,10 @@ export interface Identity {
 }
 
 /**
- * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`.
+ * A logger for the client: `console`, a pino logger, or any object with `debug`, `info`, `warn` and `error`.
  *
- * Each method gets the message first, and then the fields. Pino expects the opposite order, and drops the fields
- * without the adapter in docs/reference/javascript-client.md. Errors that the logger throws are ignored.
+ * Each method gets the message first, and then the fields; pino gets them in its own order. Errors that the logger
+ * throws are ignored.
  */
 export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
 
@@ -122,6 +122,18 @@ export type ClientOptions = TrustOptions & {
   readonly access?: { readonly id: string; readonly secret: string } | undefined;
 };
 
+/** The option of every call that waits. */
+export interface AbortOptions {
+  /** Ends the wait. The call then rejects with the signal's reason. */
+  readonly signal?: AbortSignal;
+}
+
+/** Options of {@link Client.status}. */
+export interface StatusOptions extends AbortOptions {
+  /** The admin token of the server that is asked. With it, users and hosts are not masked. */
+  readonly token?: string;
+}
+
 /** The options that say which seats of a feature a call requests. */
 export interface SeatOptions {
   /** The lowest acceptable version of the feature. Default: any. */
@@ -148,9 +160,9 @@ export interface SeatOptions {
 }
 
 /** The request for one feature in {@link Client.checkoutAll} or {@link BookingClient.book}. */
-export interface FeatureRequest extends SeatOptions {
+export interface FeatureRequest<Feature extends string = string> extends SeatOptions {
   /** The feature's name, as in the license. */
-  readonly feature: string;
+  readonly feature: Feature;
 }
 
 /**
@@ -203,7 +215,8 @@ export interface CheckoutOptions extends SeatOptions, HolderOptions {
   readonly orBorrowed?: BorrowStore;
   /**
    * A signal that cancels the checkout. The call then leaves the queue, gives back any seats that were granted
-   * meanwhile, and rejects with the signal's reason.
+   * meanwhile, and rejects with the signal's reason. With `withLicense`, it also aborts the operation's
+   * {@link Grant.signal}.
    */
   readonly signal?: AbortSignal;
   /**

@@ -28,7 +28,9 @@ import type { OpenLicense, OpenLicenseOptions } from './open-license.ts';
  * await license.close();
  * ```
  */
-export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
+export async function openLicense<Feature extends string = string>(
+  options: OpenLicenseOptions,
+): Promise<OpenLicense<Feature>> {
   // The code contains the whole ledger, which a product that only uses servers should not have to load.
   return (await import('./open-license.ts')).openLicense(options);
 }

@@ -1,6 +1,7 @@
 import type { Denial } from '@lic/core';
 import { encodeBase64url } from '@lic/core/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
+import { unlessAborted } from '../calls/aborts.ts';
 import { describeConsumed } from '../calls/consumed.ts';
 import type { Client } from '../client-interface.ts';
 import { DenialError } from '../errors/errors.ts';
@@ -15,8 +16,8 @@ import { waitForSeat } from './wait-for-seat.ts';
  *
  * A product that takes this type works with both.
  */
-export type Seats = Pick<
-  Client,
+export type Seats<Feature extends string = string> = Pick<
+  Client<Feature>,
   'checkout' | 'checkoutAll' | 'withLicense' | 'consume' | 'close' | typeof Symbol.asyncDispose
 >;
 
@@ -52,7 +53,7 @@ export function localCalls(local: LocalGrants, runtime: Runtime): Seats {
       if (reply?.kind !== 'consumed') throw denialError(denialIn(reply));
       return describeConsumed(reply.consumption);
     },
-    close: () => local.close(),
+    close: (options) => unlessAborted(local.close(), options?.signal),
     [Symbol.asyncDispose]: () => local.close(),
   };
 }

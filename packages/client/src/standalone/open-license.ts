@@ -2,13 +2,15 @@ import { featureEndMs, isHost, type License, type LicenseFeature, type VendorKey
 import { encodeBase64url, unpackFeatures } from '@lic/core/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { withSeatsTraced } from '#tracing';
+import { unlessAborted } from '../calls/aborts.ts';
 import { ClientError } from '../errors/errors.ts';
 import { dateOf } from '../grants/grant.ts';
 import { oneLicenseIn } from '../licenses/license-texts.ts';
-import { checkIdentity, checkMethods, checkOptions, mustBe } from '../options/arguments.ts';
+import { checkIdentity, checkMethods, checkOptions, checkSignal, mustBe } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
 import { namesOf } from '../options/option-names.ts';
-import type { ClientLogger, Identity, Revoked } from '../options/options.ts';
+import type { AbortOptions, ClientLogger, Identity, Revoked } from '../options/options.ts';
 import { checkedRevoked, findRevoked } from '../options/revoked.ts';
 import { checkedKeys } from '../options/vendor-keys.ts';
 import type { LicenseStore, Machine } from './license-store.ts';
@@ -19,7 +21,7 @@ import { onlyStore } from './store-chain.ts';
 import { StoredLedger } from './stored-ledger.ts';
 
 /** Options of {@link openLicense}. */
-export interface OpenLicenseOptions {
+export interface OpenLicenseOptions extends AbortOptions {
   /** The content of the license file. */
   readonly text: string | Uint8Array;
   /** The vendor's public key, compiled into the product, or a list of keys. */
@@ -50,6 +52,7 @@ const optionNames = namesOf<OpenLicenseOptions>({
   identity: true,
   logger: true,
   runtime: true,
+  signal: true,
 });
 
 /**
@@ -61,7 +64,7 @@ const optionNames = namesOf<OpenLicenseOptions>({
  * Checkouts and checkins write the store, and so does a held grant at least every quarter of its lease. If writes fail,
  * held grants continue, and paid seats are counted within the process.
  */
-export interface OpenLicense extends Seats {
+export interface OpenLicense<Feature extends string = string> extends Seats<Feature> {
   /** The license's id. */
   readonly id: string;
   /** The customer's name in the license. */
@@ -75,8 +78,11 @@ export interface OpenLicense extends Seats {
 }
 
 /** Implements the public `openLicense`, which loads this module at its first call. */
-export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
+export async function openLicense<Feature extends string = string>(
+  options: OpenLicenseOptions,
+): Promise<OpenLicense<Feature>> {
   checkOptions(options, 'openLicense', optionNames);
+  checkSignal(options.signal);
   const { text, store, runtime = platformRuntime } = options;
   if (typeof text === 'string' ? !text.includes('{') : !ArrayBuffer.isView(text))
     throw mustBe('text', 'the content of a license file', text);
@@ -89,9 +95,11 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
   const license = await verifyLicense(oneLicenseIn(text), checkedKeys(options.vendorKey));
   checkNotRevoked(license, checkedRevoked(options.revoked));
   await checkUsableHere(license, machine);
+  // Opening begins a trial.
+  options.signal?.throwIfAborted();
   const id = encodeBase64url(runtime.random(16));
   const stored = new StoredLedger(license, onlyStore(store), { id, identity, machine, runtime, logger });
-  const { transaction, reading } = await stored.transact({ isOpening: true });
+  const { transaction, reading } = await unlessAborted(stored.transact({ isOpening: true }), options.signal);
   const features = transaction.ledger.license()?.features ?? [];
   return {
     id: license.id,
@@ -99,7 +107,7 @@ export async function openLicense(options: OpenLicenseOptions): Promise<OpenLice
     features,
     firstUsedAt: new Date(reading.firstUseMs),
     expiresAt: dateOf(unpackFeatures(features).reduce((lastMs, feature) => Math.max(lastMs, featureEndMs(feature)), 0)),
-    ...localCalls(new LocalGrants(stored, { runtime, logger, source: { kind: 'file' } }), runtime),
+    ...withSeatsTraced(localCalls(new LocalGrants(stored, { runtime, logger, source: { kind: 'file' } }), runtime)),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
+import { unlessAborted } from '../calls/aborts.ts';
 import { DenialError, isDenialError } from '../errors/errors.ts';
 import { type TriedSource, withTriedSources } from '../errors/tried-sources.ts';
 import { type Grant, HeldGrant } from '../grants/grant.ts';
@@ -32,7 +33,6 @@ export async function waitForSeat(
     }
     if (queuedMs === undefined) onQueued?.({ position: 1 });
     queuedMs ??= runtime.monotonic();
-    await sleep(runtime, Math.min(retryMs, untilMs - runtime.monotonic()));
-    signal?.throwIfAborted();
+    await unlessAborted(sleep(runtime, Math.min(retryMs, untilMs - runtime.monotonic())), signal);
   }
 }

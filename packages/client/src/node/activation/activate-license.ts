@@ -1,15 +1,17 @@
 import type { VendorKeys } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { checkOptions, mustBe } from '../../options/arguments.ts';
+import { unlessAborted } from '../../calls/aborts.ts';
+import { checkOptions, checkSignal, mustBe } from '../../options/arguments.ts';
 import { namesOf } from '../../options/option-names.ts';
+import type { AbortOptions } from '../../options/options.ts';
 import { licenseDirectories } from '../setting-locations.ts';
 import { thisMachine } from '../this-machine.ts';
 import { type Activation, checkActivation } from './activation.ts';
 import type { VendorProxy } from './vendor-request.ts';
 
 /** Options of {@link activateLicense}. */
-export interface ActivateLicenseOptions {
+export interface ActivateLicenseOptions extends AbortOptions {
   /** The URL of the vendor's service. */
   readonly activation: string;
   /** The license key, as the user has typed it. */
@@ -31,6 +33,7 @@ const names = namesOf<ActivateLicenseOptions>({
   vendorKey: true,
   proxy: true,
   scope: true,
+  signal: true,
 });
 
 /**
@@ -47,11 +50,13 @@ const names = namesOf<ActivateLicenseOptions>({
  */
 export async function activateLicense(options: ActivateLicenseOptions): Promise<Activation> {
   checkOptions(options, 'activateLicense', names);
-  const { activation, key, vendor, vendorKey, proxy, scope } = options;
+  const { activation, key, vendor, vendorKey, proxy, scope, signal } = options;
   checkActivation({ activation, vendor, vendorKey, proxy });
   if (![undefined, 'user', 'machine'].includes(scope)) throw mustBe('scope', "'user' or 'machine'", scope);
   const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation, proxy };
   const machine = { directories: licenseDirectories(vendor), scope, identity: thisMachine.identity() };
   const { Activations } = await import('./activations.ts');
-  return new Activations({ ...product, ...machine, runtime, logger: silentLogger }).activate(key);
+  checkSignal(signal);
+  const activations = new Activations({ ...product, ...machine, runtime, logger: silentLogger });
+  return unlessAborted(activations.activate(key), signal);
 }

@@ -1,5 +1,6 @@
 import type { VendorKeys } from '@lic/core';
 import { invalid, mustBe } from '../../options/arguments.ts';
+import type { AbortOptions } from '../../options/options.ts';
 import { checkedKeys } from '../../options/vendor-keys.ts';
 import { isVendorName } from '../setting-locations.ts';
 import { checkedVendorUrl } from './vendor-request.ts';
@@ -26,7 +27,8 @@ export interface Activation {
  * A client's calls for license keys (docs/reference/activation.md).
  *
  * They need the option `activation`. Those that contact the vendor reject with its refusal, such as `NO_PLACES`, or
- * with `ACTIVATION_UNAVAILABLE`.
+ * with `ACTIVATION_UNAVAILABLE`. If `options.signal` aborts during such a call, its request completes in the
+ * background, so that this machine's files agree with the vendor's records.
  */
 export interface ActivationCalls {
   /**
@@ -49,7 +51,7 @@ export interface ActivationCalls {
    * await client.close();
    * ```
    */
-  activate(key: string): Promise<Activation>;
+  activate(key: string, options?: AbortOptions): Promise<Activation>;
   /** Lists this machine's activations, sorted by license id. It does not contact the vendor. */
   activations(): Promise<readonly Activation[]>;
   /**
@@ -58,7 +60,7 @@ export interface ActivationCalls {
    *
    * @throws `NOT_ACTIVATED` if this machine has no activation.
    */
-  refresh(): Promise<readonly Activation[]>;
+  refresh(options?: AbortOptions): Promise<readonly Activation[]>;
   /**
    * Frees this machine's place for another machine, and removes the license files. Without `licenseId`, it does so for
    * every activation, also those of the vendor's other products.
@@ -66,7 +68,7 @@ export interface ActivationCalls {
    * @throws `NOT_ACTIVATED` if there is no such activation, or `STORE_FAILED` if this user can't remove its record. Nothing
    * is released then, unless the message says so.
    */
-  deactivate(licenseId?: string): Promise<void>;
+  deactivate(licenseId?: string, options?: AbortOptions): Promise<void>;
   /**
    * Creates the activation request for a machine without a network. The user exchanges this text on the vendor's page
    * for a license, which the product passes to {@link NodeClient.install}.

@@ -68,7 +68,7 @@ async function desktop(logger = silentLogger) {
   const attempt = (): Attempt => JSON.parse(readFileSync(path, 'utf8')) as Attempt;
   const endPause = (): void => writeFileSync(path, JSON.stringify({ ...attempt(), atMs: 0 }));
   const use = (feature: string): Promise<string> => client.withLicense(feature, () => 'granted').catch(errorCode);
-  return { client, service, directory, attempt, endPause, use };
+  return { client, server, service, directory, attempt, endPause, use };
 }
 
 test('an activated machine gets a seat without asking the service, and none once it is deactivated', async () => {
@@ -133,4 +133,21 @@ test("a user who can't remove the record releases nothing", async ({ skip }) => 
   expect(error).toMatchObject({ code: 'STORE_FAILED', message: expect.stringContaining('Ask an administrator') });
   expect(service.paths).toEqual(['/v1/activate']);
   expect(readdirSync(directory)).toEqual(files);
+});
+
+test('a call for a key that is aborted before it begins does not reach the service', async () => {
+  const { client, service } = await desktop();
+  const signal = AbortSignal.abort(new Error('cancelled'));
+  const calls = [client.activate('KEY', { signal }), client.refresh({ signal }), client.deactivate('D-1', { signal })];
+  await Promise.all(calls.map((call) => expect(call).rejects.toBe(signal.reason)));
+  expect(service.paths).toEqual(['/v1/activate']);
+});
+
+test('an activation that is aborted during its request still saves its license', async () => {
+  const { client, server } = await desktop();
+  await client.deactivate();
+  const abort = new AbortController();
+  server.prependOnceListener('request', () => abort.abort(new Error('cancelled')));
+  await expect(client.activate('KEY', { signal: abort.signal })).rejects.toThrow('cancelled');
+  await expect.poll(() => client.activations()).toHaveLength(1);
 });

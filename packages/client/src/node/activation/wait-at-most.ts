@@ -1,5 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
 import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
+import { onAbort } from '../../calls/aborts.ts';
 
 /**
  * Waits for `done`, for at most `ms` besides the time in which this thread is blocked. Unlike an automatic request, the
@@ -17,11 +18,11 @@ export async function waitAtMost(
   await new Promise<void>((resolve) => {
     const end = (): void => {
       timer.cancel();
-      abort?.removeEventListener('abort', end);
+      unlisten?.();
       resolve();
     };
     const timer = setAnswerTimeout(runtime, ms, end);
-    abort?.addEventListener('abort', end);
+    const unlisten = abort && onAbort(abort, end);
     void done.then(end);
   });
   abort?.throwIfAborted();

@@ -1,10 +1,11 @@
 import { isLicError, type LicError } from '@lic/interfaces';
 import { BorrowedGrants } from '../../borrow/borrowed-grants.ts';
+import { unlessAborted } from '../../calls/aborts.ts';
 import { ClientError, isDenialError } from '../../errors/errors.ts';
 import type { Grant } from '../../grants/grant.ts';
 import type { LicensedFeature } from '../../licenses/licensed-features.ts';
-import { checkCall, checkedRequest, checkStore } from '../../options/arguments.ts';
-import type { CheckoutOptions } from '../../options/options.ts';
+import { checkAbortOptions, checkCall, checkedRequest, checkStore } from '../../options/arguments.ts';
+import type { AbortOptions, CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import type { Activations } from '../activation/activations.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
@@ -69,7 +70,7 @@ export class SourceOrder implements AllSources {
   health: AllSources['health'] = () => this.#watch.health();
 
   connect: SourceCalls['connect'] = async (options = {}) => {
-    checkCall('connect', options);
+    checkAbortOptions('connect', options);
     await this.#watch.connect(options);
   };
 
@@ -83,7 +84,9 @@ export class SourceOrder implements AllSources {
     const ask = (how: CheckoutOptions, hasBorrow = false): Promise<Grant> => {
       const call = ({ client, stop }: Seats, { servers }: Source): Promise<Grant> => {
         const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
-        return client.checkout(feature, withStop(servers && !hasWaited ? how : { ...how, wait: 0 }, stop));
+        return withStop(servers && !hasWaited ? how : { ...how, wait: 0 }, stop, (own) =>
+          client.checkout(feature, own),
+        );
       };
       return this.#first({ call, isPoll, hasBorrow, signal: how.signal }, failures);
     };
@@ -103,35 +106,46 @@ export class SourceOrder implements AllSources {
 
   checkoutAll: SourceCalls['checkoutAll'] = (wanted, options) =>
     this.#first({
-      call: ({ client, stop }) => client.checkoutAll(wanted, withStop(options, stop)),
+      call: ({ client, stop }) => withStop(options, stop, (how) => client.checkoutAll(wanted, how)),
       signal: options?.signal,
     });
 
   consume: SourceCalls['consume'] = (feature, options) =>
     this.#first({
-      call: ({ client, stop }) => client.consume(feature, withStop(options, stop)),
+      call: ({ client, stop }) => withStop(options, stop, (how) => client.consume(feature, how)),
       signal: options?.signal,
       // The servers may have counted the units.
       isFinal: (error, { servers }) => servers?.wasReached === true && !isDenialError(error),
     });
 
-  atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result> {
-    return this.#searchServers({ call, isFinal: isFinalAtServers }, () => this.#serverSources());
+  atServers<Result>(call: (seats: ServerSeats) => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+    return this.#searchServers({ call, signal, isFinal: isFinalAtServers }, () => this.#serverSources());
   }
 
   borrow: AllSources['borrow'] = async (feature, options) => {
-    const result = await this.atServers(({ client, stop }) =>
-      this.#lenders.borrowAt(client, feature, withStop(options, stop)),
+    const result = await this.atServers(
+      ({ client, stop }) => withStop(options, stop, (how) => this.#lenders.borrowAt(client, feature, how)),
+      options?.signal,
     );
     if (isLicError(result)) throw result;
     return result;
   };
 
-  returnBorrow: AllSources['returnBorrow'] = (store) => this.#lenders.giveBack(store);
-  presentBorrow: AllSources['presentBorrow'] = (store) => this.#lenders.present(store);
+  returnBorrow: AllSources['returnBorrow'] = async (store, options = {}) => {
+    checkAbortOptions('returnBorrow', options);
+    await unlessAborted(this.#lenders.giveBack(store), options.signal);
+  };
 
-  async features(): Promise<readonly LicensedFeature[]> {
-    const all = (await this.#search({ call: ({ client }) => client.features(), wants: 'all' })).flat();
+  presentBorrow: AllSources['presentBorrow'] = async (store, options = {}) => {
+    checkAbortOptions('presentBorrow', options);
+    await unlessAborted(this.#lenders.present(store), options.signal);
+  };
+
+  async features(options: AbortOptions = {}): Promise<readonly LicensedFeature[]> {
+    checkAbortOptions('features', options);
+    const { signal } = options;
+    const search = this.#search({ call: ({ client }) => client.features({ signal }), wants: 'all', signal });
+    const all = (await unlessAborted(search, signal)).flat();
     const licensed = new Set(all.filter(({ source }) => source.kind !== 'trial').map(({ feature }) => feature));
     return all.filter(({ feature, source }) => source.kind !== 'trial' || !licensed.has(feature));
   }

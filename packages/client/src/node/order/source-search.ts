@@ -140,6 +140,8 @@ export class SourceSearch<Served extends Seats, Result> {
 
   /** Notes an outage of a source's servers. Throws an error that is no failure of the source. */
   #failureOf({ servers }: Source, error: unknown): LicError {
+    // A signal's reason may be any error, such as that of another grant's lost seat.
+    if (this.#request.signal?.aborted) throw error;
     if (!isLicError(error) || error.code === 'INVALID_ARGUMENT' || error.code === 'CLOSED') throw error;
     if (servers && isOutage(error)) servers.outage = { error, untilMs: this.#parts.runtime.monotonic() + outageMs };
     return error;

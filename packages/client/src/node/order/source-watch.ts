@@ -1,5 +1,6 @@
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
 import { type Health, type HealthState, healthOf, unavailableHealth } from '../../health.ts';
+import type { AbortOptions } from '../../options/options.ts';
 import { type Seats, type Source, withStop } from '../sources/source.ts';
 import type { SourceRequest } from './source-search.ts';
 
@@ -38,10 +39,10 @@ export class SourceWatch {
     return best ?? (error === undefined ? healthOf('connecting') : healthOf('unavailable', { error }));
   }
 
-  async connect(options: { readonly signal?: AbortSignal }): Promise<void> {
+  async connect(options: AbortOptions): Promise<void> {
     this.#start();
     const call = async (seats: Seats, source: Source): Promise<void> => {
-      await seats.client.connect(withStop(options, seats.stop));
+      await withStop(options, seats.stop, (how) => seats.client.connect(how));
       this.#note(seats, source);
     };
     await this.#search({ call, signal: options.signal });

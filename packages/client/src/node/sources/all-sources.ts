@@ -10,7 +10,7 @@ export interface AllSources
   /** The calls for license keys, if the product has the option `activation`. */
   readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */
-  atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result>;
+  atServers<Result>(call: (seats: ServerSeats) => Promise<Result>, signal?: AbortSignal): Promise<Result>;
 }
 
 /** The sources of a client that has only one setting's servers, and so needs no order. */
@@ -24,10 +24,10 @@ export function onlyServers(servers: ServerClient): AllSources {
     checkout: (feature, options) => client.checkout(feature, options),
     checkoutAll: (wanted, options) => client.checkoutAll(wanted, options),
     consume: (feature, options) => client.consume(feature, options),
-    features: () => client.features(),
+    features: (options) => client.features(options),
     borrow: (feature, options) => client.borrow(feature, options),
-    returnBorrow: (store) => client.returnBorrow(store),
-    presentBorrow: (store) => client.presentBorrow(store),
+    returnBorrow: (store, options) => client.returnBorrow(store, options),
+    presentBorrow: (store, options) => client.presentBorrow(store, options),
     close: () => client.close(),
   };
 }

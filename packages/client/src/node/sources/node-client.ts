@@ -1,6 +1,8 @@
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { withClientTraced } from '#tracing';
 import type { BorrowReturns } from '../../borrow/borrow-returns.ts';
+import { unlessAborted } from '../../calls/aborts.ts';
 import { clientEventNames, createServerClient, type ServerClient } from '../../client.ts';
 import type { ClientEvents, ProductClient } from '../../client-interface.ts';
 import { closedError } from '../../errors/errors.ts';
@@ -9,10 +11,10 @@ import { type Grant, HeldGrant } from '../../grants/grant.ts';
 import { RetakenGrants } from '../../grants/retaken-grants.ts';
 import { withLicenseOf } from '../../grants/with-license.ts';
 import { type Health, healthOf, unavailableHealth } from '../../health.ts';
-import { checkedSeveral, invalid } from '../../options/arguments.ts';
+import { checkAbortOptions, checkedSeveral, invalid } from '../../options/arguments.ts';
 import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
-import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
+import type { AbortOptions, CheckoutOptions, ClientOptions } from '../../options/options.ts';
 import { checkedRevoked } from '../../options/revoked.ts';
 import { chooseTransports } from '../../options/transport-choice.ts';
 import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
@@ -28,7 +30,7 @@ import { type ServerSeats, type SourceCalls, withStop } from './source.ts';
 import type { SourceListParts } from './source-list-parts.ts';
 
 /** A client that takes seats from license files, servers or the product's trial, and can install licenses. */
-export interface NodeClient extends ProductClient {
+export interface NodeClient<Feature extends string = string> extends ProductClient<Feature> {
   /**
    * Verifies a license that the user was sent, and saves it in the vendor's license directory. The next checkout finds
    * it there, even in products that are already running. The client needs the options `vendor` and `localLicenses`.
@@ -42,7 +44,7 @@ export interface NodeClient extends ProductClient {
 }
 
 /** The client that {@link createClient} returns: a {@link NodeClient} with the calls for license keys. */
-export interface ActivatingClient extends NodeClient, ActivationCalls {}
+export interface ActivatingClient<Feature extends string = string> extends NodeClient<Feature>, ActivationCalls {}
 
 /**
  * Creates a client that takes its seats from the customer's license files and servers, or else from the product's trial
@@ -51,6 +53,7 @@ export interface ActivatingClient extends NodeClient, ActivationCalls {}
  * It has all calls and options of the client in `@lic/client`. It also writes a diagnostic log to the file that
  * `LIC_LOG` names, or to standard error with `LIC_LOG=stderr`.
  *
+ * @typeParam Feature The names of the product's features, such as `'compare' | 'merge'`. Default: any name.
  * @throws `INVALID_ARGUMENT` for an invalid or unknown option, `ADDRESS_INVALID` for a malformed setting, or
  * `SERVERS_NOT_CONFIGURED` if there is nowhere to look for seats. An unusable license file is reported later, in the
  * errors of calls.
@@ -67,7 +70,7 @@ export interface ActivatingClient extends NodeClient, ActivationCalls {}
  * await client.close();
  * ```
  */
-export function createClient(options: NodeClientOptions): ActivatingClient {
+export function createClient<Feature extends string = string>(options: NodeClientOptions): ActivatingClient<Feature> {
   return createRoutedClient(options, undefined);
 }
 
@@ -75,7 +78,7 @@ export function createClient(options: NodeClientOptions): ActivatingClient {
 export function createRoutedClient(options: NodeClientOptions, route: HostedRoute | undefined): ActivatingClient {
   const common = commonOptions(options);
   const implied = options.activation === undefined ? options : { ...options, localLicenses: true };
-  return new SourcesClient(implied, common, route);
+  return withClientTraced(new SourcesClient(implied, common, route));
 }
 
 class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
@@ -156,12 +159,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
 
   health: ProductClient['health'] = () => (this.#closed === undefined ? this.#health() : healthOf('closed'));
 
-  connect: ProductClient['connect'] = async (options) => {
-    const sources = await this.#openSources();
-    await sources.connect(options).catch((error: unknown) => {
-      throw options?.signal?.aborted ? options.signal.reason : error;
-    });
-  };
+  connect: ProductClient['connect'] = async (options) => (await this.#openSources()).connect(options);
 
   checkout: ProductClient['checkout'] = async (feature, options = {}) => {
     const grant = await this.#checkout(feature, options);
@@ -183,19 +181,24 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   consume: ProductClient['consume'] = (feature, options) =>
     this.#logged(feature, options, (calls) => calls.consume(feature, options));
 
-  features: ProductClient['features'] = async () => (await this.#openSources()).features();
+  features: ProductClient['features'] = async (options) => (await this.#openSources()).features(options);
   book: ProductClient['book'] = (wanted, options) =>
-    this.#atServers(({ client, stop }) => client.book(wanted, withStop(options, stop)));
+    this.#atServers(({ client, stop }) => withStop(options, stop, (how) => client.book(wanted, how)), options);
   borrow: ProductClient['borrow'] = async (feature, options) => (await this.#openSources()).borrow(feature, options);
-  returnBorrow: ProductClient['returnBorrow'] = async (store) => (await this.#openSources()).returnBorrow(store);
-  presentBorrow: ProductClient['presentBorrow'] = async (store) => (await this.#openSources()).presentBorrow(store);
-  status: ProductClient['status'] = (options) => this.#atServers(({ client }) => client.status(options));
-  admin: ProductClient['admin'] = (...args) => this.#atServers(({ client }) => client.admin(...args));
+  returnBorrow: ProductClient['returnBorrow'] = async (store, options) =>
+    (await this.#openSources()).returnBorrow(store, options);
+  presentBorrow: ProductClient['presentBorrow'] = async (store, options) =>
+    (await this.#openSources()).presentBorrow(store, options);
+  status: ProductClient['status'] = (options) => this.#atServers(({ client }) => client.status(options), options);
+  admin: ProductClient['admin'] = (request, token, options) =>
+    this.#atServers(({ client }) => client.admin(request, token, options), options);
 
-  activate: ActivationCalls['activate'] = async (key) => (await this.#activations()).activate(key);
+  activate: ActivationCalls['activate'] = (key, options) =>
+    this.#atVendor('activate', options, (calls) => calls.activate(key));
   activations: ActivationCalls['activations'] = async () => (await this.#activations()).activations();
-  refresh: ActivationCalls['refresh'] = async () => (await this.#activations()).refresh();
-  deactivate: ActivationCalls['deactivate'] = async (licenseId) => (await this.#activations()).deactivate(licenseId);
+  refresh: ActivationCalls['refresh'] = (options) => this.#atVendor('refresh', options, (calls) => calls.refresh());
+  deactivate: ActivationCalls['deactivate'] = (licenseId, options) =>
+    this.#atVendor('deactivate', options, (calls) => calls.deactivate(licenseId));
   activationRequest: ActivationCalls['activationRequest'] = async (key) =>
     (await this.#activations()).activationRequest(key);
 
@@ -205,13 +208,13 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     return (await import('./install.ts')).installForProduct(text, this.#parts);
   }
 
-  close(): Promise<void> {
+  close(options?: AbortOptions): Promise<void> {
     this.#retaken?.close();
     this.#closed ??= this.#sources.then(
       (sources) => sources.close(),
       () => {},
     );
-    return this.#closed;
+    return unlessAborted(this.#closed, options?.signal);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -254,8 +257,18 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     );
   }
 
-  async #atServers<Result>(call: (seats: ServerSeats) => Promise<Result>): Promise<Result> {
-    return (await this.#openSources()).atServers(call);
+  async #atVendor<Result>(
+    name: keyof ActivationCalls,
+    options: AbortOptions | undefined,
+    call: (calls: ActivationCalls) => Promise<Result>,
+  ): Promise<Result> {
+    const calls = await this.#activations();
+    if (options !== undefined) checkAbortOptions(name, options);
+    return unlessAborted(call(calls), options?.signal);
+  }
+
+  async #atServers<Result>(call: (seats: ServerSeats) => Promise<Result>, options?: AbortOptions): Promise<Result> {
+    return (await this.#openSources()).atServers(call, options?.signal);
   }
 
   #connect(options: ClientOptions, returns: BorrowReturns | undefined): ServerClient {

@@ -1,7 +1,9 @@
 import type { LicError } from '@lic/interfaces';
+import { onAbort } from '../../calls/aborts.ts';
 import type { ServerClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import type { SeatSource } from '../../grants/grant.ts';
+import type { AbortOptions } from '../../options/options.ts';
 
 /** The calls that every source serves. */
 export type SourceCalls = Pick<
@@ -74,12 +76,20 @@ export function unusableSource(name: SeatSource, error: LicError): Source<never>
 /** Whether a source has servers, or is a setting that should have named some. */
 export const isServerSource = (source: Source): source is Source<ServerSeats> => source.name.kind === 'server';
 
-/** The options of a call that `stop` also aborts. Invalid options stay as they are, for the call to report. */
-export function withStop<Options extends { readonly signal?: AbortSignal } | undefined>(
+/** Makes a call with options that `stop` also aborts. Invalid options stay as they are, for the call to report. */
+export function withStop<Options extends AbortOptions | undefined, Result>(
   options: Options,
   stop: AbortSignal | undefined,
-): Options {
-  if (stop === undefined || options === null || !['object', 'undefined'].includes(typeof options)) return options;
+  call: (options: Options) => Promise<Result>,
+): Promise<Result> {
+  if (stop === undefined || options === null || !['object', 'undefined'].includes(typeof options)) return call(options);
   const own = options?.signal ?? stop;
-  return own instanceof AbortSignal ? { ...options, signal: AbortSignal.any([own, stop]) } : options;
+  if (!(own instanceof AbortSignal) || own.aborted) return call(options);
+  if (own === stop || stop.aborted) return call({ ...options, signal: stop });
+  // `AbortSignal.any` would leave an entry in a long-lived signal for each call, permanently under Node 20.
+  const either = new AbortController();
+  const unlistens = [own, stop].map((signal) => onAbort(signal, () => either.abort(signal.reason)));
+  return call({ ...options, signal: either.signal }).finally(() => {
+    for (const unlisten of unlistens) unlisten();
+  });
 }
