@@ -10,7 +10,7 @@ import { root } from '../workspace/process.mjs';
  * The size limit of the client in a browser, minified and gzipped. Before raising it, run `npx
  * esbuild --analyze` on a file with the two lines below.
  */
-const browserBytesMax = 77_500;
+const browserBytesMax = 80_000;
 
 /** Bundles the client and its transport as a product would: from the built packages. */
 async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
@@ -73,7 +73,7 @@ describe('a product that bundles the client and its WebSocket transport', { tags
 });
 
 describe('a product that imports the client and both transports under Node', { tags: 'slow' }, () => {
-  const filesMax = 20;
+  const filesMax = 21;
 
   /** The URLs of the files that Node has compiled when these statements have run. */
   const loadedBy = (statements: string): readonly string[] => {

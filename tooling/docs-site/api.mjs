@@ -59,7 +59,9 @@ export const writeApi = async (out, scratch) => {
   });
   const tsconfig = join(scratch, 'tsconfig.json');
   writeJson(tsconfig, { extends: join(root, 'tooling/typescript/tsconfig.base.json'), files });
-  const app = await Application.bootstrapWithPlugins({ ...options, entryPoints: files, tsconfig, out });
+  // An export gets its page in the first module that has it. That must be `@lic/client`, which `/node` only repeats.
+  const entryPoints = files.toSorted((a, b) => Number(b.endsWith('/client.ts')) - Number(a.endsWith('/client.ts')));
+  const app = await Application.bootstrapWithPlugins({ ...options, entryPoints, tsconfig, out });
   app.converter.on(Converter.EVENT_RESOLVE_BEGIN, regroup);
   // Show the types in a signature as the source names them. The compiler would spell out those that come from a schema.
   app.converter.on(Converter.EVENT_CREATE_SIGNATURE, (context, signature, node) => {
@@ -72,6 +74,9 @@ export const writeApi = async (out, scratch) => {
   });
   const project = await app.convert();
   if (project === undefined) throw new StepError('TypeDoc could not read the sources.');
+  const names = Object.keys(referenceModules);
+  for (const { children } of project.groups ?? [])
+    children.sort((a, b) => names.indexOf(a.name) - names.indexOf(b.name));
   for (const { name, groups = [] } of project.children ?? []) {
     const order = referenceModules[name] ?? [];
     for (const { children } of groups)

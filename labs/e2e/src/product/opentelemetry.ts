@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { tracingChannel } from 'node:diagnostics_channel';
+import { subscribe, tracingChannel } from 'node:diagnostics_channel';
 import { type CallTrace, isLicError } from '@lic/client/node';
 import { type Context, context, ROOT_CONTEXT, type Span, SpanStatusCode, trace } from '@opentelemetry/api';
 import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks';
@@ -23,7 +23,7 @@ channel.start.bindStore(storage, (call) => {
   return trace.setSpan(context.active(), span);
 });
 
-channel.asyncEnd.subscribe((message) => {
+subscribe(channel.asyncEnd.name, (message) => {
   const call = message as CallTrace;
   const span = spans.get(call);
   span?.setAttributes({ 'lic.waited_ms': call.grants[0]?.waitedMs });

@@ -74,7 +74,7 @@ export class Borrowing {
     return new Promise((resolve, reject) => {
       // An abort ends the wait for the store's other calls, and for the return of its old borrow. Later, the request
       // itself follows the signal, so that a borrow that is being saved is never reported as aborted.
-      const unlisten = signal ? onAbort(signal, () => reject(signal.reason)) : () => {};
+      const unlisten = signal ? onAbort(signal, reject) : () => {};
       // Two concurrent calls would both find the store empty, and borrow twice.
       runSerially(store, () => this.#borrow(wanted, unlisten))
         .finally(unlisten)

@@ -88,7 +88,7 @@ export function withStop<Options extends AbortOptions | undefined, Result>(
   if (own === stop || stop.aborted) return call({ ...options, signal: stop });
   // `AbortSignal.any` would leave an entry in a long-lived signal for each call, permanently under Node 20.
   const either = new AbortController();
-  const unlistens = [own, stop].map((signal) => onAbort(signal, () => either.abort(signal.reason)));
+  const unlistens = [own, stop].map((signal) => onAbort(signal, (reason) => either.abort(reason)));
   return call({ ...options, signal: either.signal }).finally(() => {
     for (const unlisten of unlistens) unlisten();
   });
