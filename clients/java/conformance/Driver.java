@@ -30,6 +30,7 @@ import lic.client.internal.site.FileNames;
  */
 final class Driver {
   private static final String REQUEST = " feature version releasedAt count countMin";
+  private static final String HOLDER = " user project label";
   private static final String BUILDER = " vendor vendorKeys host revokedLicenses revokedServerKeys";
 
   private final PrintStream output = new PrintStream(System.out, true, StandardCharsets.UTF_8);
@@ -150,9 +151,10 @@ final class Driver {
   private JsonObject checkout(JsonObject command) {
     List<JsonObject> wanted = command.objects("requests");
     wanted.forEach(one -> checkKnown(one, "seat" + REQUEST));
-    Request[] requests = wanted.stream().map(Driver::request).toArray(Request[]::new);
+    Request[] requests =
+        wanted.stream().map(one -> forHolder(request(one), command)).toArray(Request[]::new);
     if (requests.length > 1) {
-      checkKnown(command, "id do client requests");
+      checkKnown(command, "id do client requests" + HOLDER);
       return keep(wanted, client(command).checkoutAll(requests).list());
     }
     JsonObject queued = event("queued").with("call", command.whole("id"));
@@ -167,7 +169,7 @@ final class Driver {
   }
 
   private JsonObject consume(JsonObject command) {
-    Consumption used = client(command).consume(request(command));
+    Consumption used = client(command).consume(forHolder(request(command), command));
     return JsonObject.EMPTY.with("count", used.count()).with("left", used.left());
   }
 
@@ -200,11 +202,11 @@ final class Driver {
           "client servers user controlWaitMs localLicenses trial licenseStore retake proxy"
               + " activation activationProxy"
               + BUILDER;
-      case "checkout" -> "client requests waitMs orBorrowed";
+      case "checkout" -> "client requests waitMs orBorrowed" + HOLDER;
       case "install" -> "client text";
       case "cancel" -> "call";
       case "holds", "active", "checkin" -> "seat";
-      case "consume" -> "client" + REQUEST;
+      case "consume" -> "client" + REQUEST + HOLDER;
       case "borrow" -> "client file forMs" + REQUEST;
       case "openBorrow" -> "seat file" + REQUEST + BUILDER;
       case "return", "present" -> "client file";
@@ -246,6 +248,14 @@ final class Driver {
     return release.contains("T")
         ? request.releasedAt(Instant.parse(release))
         : request.releasedAt(LocalDate.parse(release));
+  }
+
+  private static Request forHolder(Request wanted, JsonObject command) {
+    Request request = wanted.label(command.text("label", null));
+    if (command.has("user")) {
+      request = request.user(command.text("user"));
+    }
+    return command.has("project") ? request.project(command.text("project")) : request;
   }
 
   private static JsonObject describe(Seat seat) {

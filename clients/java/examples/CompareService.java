@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalInt;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -15,6 +14,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import lic.client.Health;
 import lic.client.LicenseClient;
 import lic.client.LicenseException;
 import lic.client.Request;
@@ -22,7 +22,8 @@ import lic.client.Seat;
 
 /**
  * A service that holds a seat for each request: java -cp lic-client.jar CompareService.java [PORT].
- * POST /compare takes the form fields "left" and "right", and answers with their edit distance.
+ * POST /compare takes the form fields "left" and "right", and answers with their edit distance. GET
+ * /ready is a readiness probe.
  */
 final class CompareService {
   private static final int REQUESTS_MAX = 200;
@@ -53,6 +54,7 @@ final class CompareService {
     var server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), REQUESTS_MAX);
     server.setExecutor(Executors.newCachedThreadPool());
     server.createContext("/compare", service::accept);
+    server.createContext("/ready", exchange -> send(exchange, service.readiness()));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> service.shutDown(server)));
     server.start();
     System.out.println("compare-service on http://127.0.0.1:" + server.getAddress().getPort());
@@ -69,6 +71,11 @@ final class CompareService {
     }
     server.stop(0);
     client.close();
+  }
+
+  private Answer readiness() {
+    Health health = client.health();
+    return new Answer(health.isReady() && !workers.isShutdown() ? 200 : 503, health.state().name());
   }
 
   private void accept(HttpExchange exchange) throws IOException {
@@ -89,23 +96,18 @@ final class CompareService {
       return new Answer(400, "Send the URL-encoded form fields left and right.");
     }
     try (Seat seat = client.checkout(COMPARE)) {
-      OptionalInt distance = distance(form.get("left"), form.get("right"), seat);
-      return distance.isPresent()
-          ? new Answer(200, Integer.toString(distance.getAsInt()))
-          : new Answer(503, "The seat was lost.");
+      return new Answer(200, Integer.toString(distance(form.get("left"), form.get("right"), seat)));
     } catch (LicenseException error) {
       int status = error.code().equals("WAIT_OVER") ? 429 : 503;
       return new Answer(status, error.getMessage() + " (" + error.code() + ")");
     }
   }
 
-  /** The licensed work. It stops without a result if the seat is lost. */
-  private static OptionalInt distance(String left, String right, Seat seat) {
+  /** The licensed work. It throws if the seat is lost. */
+  private static int distance(String left, String right, Seat seat) {
     int[] row = IntStream.rangeClosed(0, right.length()).toArray();
     for (char letter : left.toCharArray()) {
-      if (!seat.holds()) {
-        return OptionalInt.empty();
-      }
+      seat.requireHeld();
       int diagonal = row[0]++;
       for (int at = 1; at < row.length; at++) {
         int replaced = diagonal + (letter == right.charAt(at - 1) ? 0 : 1);
@@ -113,7 +115,7 @@ final class CompareService {
         row[at] = Math.min(replaced, Math.min(row[at], row[at - 1]) + 1);
       }
     }
-    return OptionalInt.of(row[right.length()]);
+    return row[right.length()];
   }
 
   /** Empty if the body is malformed. */

@@ -44,6 +44,7 @@ it('the Java service answers through a failover, logs it, and finishes its reque
     Promise.all(Array.from({ length: callers }, (_, caller) => run(caller)));
 
   expect(await post('left=%&right=')).toMatch(/^400 /);
+  await until('the service is ready', async () => (await fetch(`${url}/ready`)).ok, { boundMs: 60_000 });
 
   let answers = 0;
   await asAllCallers(async (caller) => {
@@ -54,6 +55,8 @@ it('the Java service answers through a failover, logs it, and finishes its reque
   });
   await service.line('lic.client FINE connected');
   await service.line('lic.client FINE connection failed');
+  await service.line('lic.client INFO lost the connection to the license server');
+  await service.line('lic.client INFO reconnected to a license server');
 
   // A colleague takes all seats, so that the requests are certain to be pending at the signal.
   await using colleague = createClient({ servers, vendorKey, transports: [tls()], controlWaitMs: 60_000 });

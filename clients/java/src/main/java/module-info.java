@@ -1,4 +1,6 @@
 /** Floating licenses from lic servers. */
 module lic.client {
+  requires static java.logging;
+
   exports lic.client;
 }

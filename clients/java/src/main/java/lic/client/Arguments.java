@@ -9,6 +9,7 @@ import lic.client.internal.license.Claim;
  */
 final class Arguments {
   static final int NAME_CHARS_MAX = 128;
+  static final int LABEL_CHARS_MAX = 256;
   static final int FEATURES_MAX = 32;
   static final Duration WAIT_MAX = Duration.ofDays(1);
   static final Duration BORROW_MAX = Duration.ofDays(366);

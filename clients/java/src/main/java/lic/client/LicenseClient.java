@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -176,6 +175,25 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
+   * Waits until the client is available, without taking a seat. Other calls connect on their own,
+   * so use this one to find a wrong address at startup. The client then watches its servers, as
+   * after {@link #health()}.
+   *
+   * @throws LicenseException as {@link #checkout}
+   */
+  public void connect() {
+    sources().connect();
+  }
+
+  /**
+   * {@return whether the client can ask for seats} It returns immediately, and never throws. From
+   * the first call on, the client keeps a connection to the leader even while it is idle.
+   */
+  public Health health() {
+    return isClosed ? new Health(Health.State.CLOSED) : sources.health();
+  }
+
+  /**
    * Lists the licensed features, also expired ones. It takes no seat and starts no trial.
    *
    * @return the features of all sources that answer, by source, name, version and expiry
@@ -202,22 +220,12 @@ public final class LicenseClient implements AutoCloseable {
   /**
    * Takes seats of several features, all or none. It does not wait in the queue.
    *
-   * @param requests 1 to 32, each for another feature
+   * @param requests 1 to 32, each for another feature; a user, project or label applies to all
    * @return the seats, in the order of the requests
    * @throws LicenseException as {@link #checkout}
    */
   public Seats checkoutAll(Request... requests) {
-    int count = Arguments.given("requests", requests).length;
-    Arguments.check(
-        count >= 1 && count <= Arguments.FEATURES_MAX,
-        "requests",
-        "1 to " + Arguments.FEATURES_MAX + " requests");
-    var wanted = new LinkedHashMap<String, Claim.Wanted>();
-    for (Request request : requests) {
-      Claim.Wanted one = Arguments.given("request", request).wantedAtOnce();
-      Arguments.check(wanted.put(one.feature(), one) == null, "requests", "for different features");
-    }
-    return new Seats(seatsOf(new SeatSource.Order(List.copyOf(wanted.values()), 0, null, null)));
+    return new Seats(seatsOf(Request.orderOfAll(requests)));
   }
 
   /**
@@ -267,8 +275,7 @@ public final class LicenseClient implements AutoCloseable {
   public Instant borrow(
       Request request, Duration duration, Path file, Consumer<ClockDifference> onWrongClock) {
     Arguments.given("onWrongClock", onWrongClock);
-    Claim.Wanted wanted = Arguments.given("request", request).wantedAtOnce();
-    Arguments.check(wanted.countMin() == wanted.count(), "count", "exact for a borrow");
+    Claim.Wanted wanted = Arguments.given("request", request).wantedToBorrow();
     Arguments.duration("duration", duration, 1, Arguments.BORROW_MAX);
     Borrowing.Result result = borrowing(file).borrow(newId(), wanted, duration);
     result.wrongClock().ifPresent(onWrongClock);

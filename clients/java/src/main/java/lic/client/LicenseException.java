@@ -7,7 +7,7 @@ import java.util.Optional;
  * Any failure of this library, and any denial by the servers. Programs decide by {@link #code()},
  * and show the message to people.
  */
-public final class LicenseException extends RuntimeException {
+public sealed class LicenseException extends RuntimeException permits SeatLostException {
   private static final long serialVersionUID = 1;
 
   /** The stable code. */
@@ -56,7 +56,7 @@ public final class LicenseException extends RuntimeException {
     return code;
   }
 
-  /** {@return the more specific code of NOT_COVERED, such as VERSION or EXPIRED} */
+  /** {@return the more specific code of NOT_COVERED, such as VERSION, or why a seat was lost} */
   public Optional<String> reason() {
     return Optional.ofNullable(details().get("reason")).map(Object::toString);
   }

@@ -6,9 +6,14 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.Holder;
 import lic.client.internal.license.Versions;
 import lic.client.internal.runtime.SeatSource;
 
@@ -142,6 +147,46 @@ public final class Request {
   }
 
   /**
+   * Says which user a checkout or a consumption is for, in place of the client's own. Rules, named
+   * seats and reports then see that user. Local licenses and borrowed seats ignore it. At servers
+   * that don't support it, the call fails with {@code UPGRADE_REQUIRED}.
+   *
+   * @param user 1 to 128 characters
+   * @return the changed copy
+   */
+  public Request user(String user) {
+    Holder old = wanted.holder();
+    return with(new Holder(Arguments.name("user", user), old.project(), old.label()));
+  }
+
+  /**
+   * Says which project a checkout or a consumption is for, as {@link #user} does for the user.
+   *
+   * @param project 1 to 128 characters
+   * @return the changed copy
+   */
+  public Request project(String project) {
+    Holder old = wanted.holder();
+    return with(new Holder(old.user(), Arguments.name("project", project), old.label()));
+  }
+
+  /**
+   * Adds free text by which an administrator can find one checkout or consumption. It is left out
+   * at servers that don't support it.
+   *
+   * @param label up to 256 characters, such as a trace id; null or empty for none
+   * @return the changed copy
+   */
+  public Request label(String label) {
+    Arguments.check(
+        label == null || label.length() <= Arguments.LABEL_CHARS_MAX,
+        "label",
+        "a text of at most " + Arguments.LABEL_CHARS_MAX + " characters");
+    Holder old = wanted.holder();
+    return with(new Holder(old.user(), old.project(), label));
+  }
+
+  /**
    * Lets a checkout of one feature wait in the queue, also through a failover. Interrupt its thread
    * to leave the queue.
    *
@@ -196,8 +241,59 @@ public final class Request {
     return wanted;
   }
 
+  /** A borrow is always for the client's own user. */
+  Claim.Wanted wantedToBorrow() {
+    Arguments.check(wanted.countMin() == wanted.count(), "count", "exact for a borrow");
+    Arguments.check(
+        wanted.holder().equals(Holder.NONE),
+        "request",
+        "without user, project and label for a borrow");
+    return wantedAtOnce();
+  }
+
   SeatSource.Order order() {
     return new SeatSource.Order(List.of(wanted), wait.toMillis(), onQueued, orBorrowed);
+  }
+
+  /** The checkout of several features. A user, project or label of one request applies to all. */
+  static SeatSource.Order orderOfAll(Request... requests) {
+    int count = Arguments.given("requests", requests).length;
+    Arguments.check(
+        count >= 1 && count <= Arguments.FEATURES_MAX,
+        "requests",
+        "1 to " + Arguments.FEATURES_MAX + " requests");
+    var byFeature = new LinkedHashMap<String, Claim.Wanted>();
+    for (Request request : requests) {
+      Claim.Wanted one = Arguments.given("request", request).wantedAtOnce();
+      Arguments.check(
+          byFeature.put(one.feature(), one) == null, "requests", "for different features");
+    }
+    Collection<Claim.Wanted> all = byFeature.values();
+    var holder =
+        new Holder(
+            common("user", all, Holder::user),
+            common("project", all, Holder::project),
+            common("label", all, Holder::label));
+    return new SeatSource.Order(
+        all.stream().map(one -> one.withHolder(holder)).toList(), 0, null, null);
+  }
+
+  /** Null if no request has the field. */
+  private static String common(
+      String name, Collection<Claim.Wanted> all, Function<Holder, String> field) {
+    List<String> values =
+        all.stream()
+            .map(Claim.Wanted::holder)
+            .map(field)
+            .filter(Objects::nonNull)
+            .distinct()
+            .toList();
+    Arguments.check(values.size() <= 1, name, "the same in all requests that have it");
+    return values.isEmpty() ? null : values.get(0);
+  }
+
+  private Request with(Holder holder) {
+    return with(wanted.withHolder(holder));
   }
 
   private Request with(String version, String releasedAt, String display, String shareKey) {
@@ -209,7 +305,8 @@ public final class Request {
             display,
             shareKey,
             wanted.count(),
-            wanted.countMin()));
+            wanted.countMin(),
+            wanted.holder()));
   }
 
   private Request with(Claim.Wanted changed) {

@@ -1,5 +1,6 @@
 package lic.client;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -46,6 +47,17 @@ public interface Seat extends AutoCloseable {
     return state() == State.HOLDING;
   }
 
+  /**
+   * Stops work whose seats are not held. It is as cheap as {@link #holds()}.
+   *
+   * @throws SeatLostException {@code LOST} or {@code ENDED}
+   */
+  default void requireHeld() {
+    if (!holds()) {
+      throw SeatLostException.of(this);
+    }
+  }
+
   /** {@return the state at this moment} */
   State state();
 
@@ -71,6 +83,11 @@ public interface Seat extends AutoCloseable {
   /** {@return where the seats come from} */
   default Source source() {
     return new Source(borrowedUntil().isPresent() ? Source.Kind.BORROW : Source.Kind.SERVER);
+  }
+
+  /** {@return how long the checkout waited in the queue; zero if it did not} */
+  default Duration waited() {
+    return Duration.ZERO;
   }
 
   /** {@return the name of the feature} */

@@ -22,6 +22,15 @@ public record Seats(List<Seat> list) implements AutoCloseable {
     return list.stream().allMatch(Seat::holds);
   }
 
+  /**
+   * Stops work unless all seats are held.
+   *
+   * @throws SeatLostException as {@link Seat#requireHeld()}
+   */
+  public void requireHeld() {
+    list.forEach(Seat::requireHeld);
+  }
+
   /** Checks all seats in. */
   @Override
   public void close() {

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
+import lic.client.internal.license.Claim;
+import lic.client.internal.license.Holder;
 import lic.client.testing.Failures;
 import lic.client.testing.Signer;
 import org.junit.jupiter.api.Test;
@@ -87,6 +89,18 @@ class LicenseClientTest {
     client.close();
     client.close();
     Failures.assertFails("CLOSED", () -> client.checkout(COMPARE));
+    Failures.assertFails("CLOSED", client::connect);
+    assertEquals(new Health(Health.State.CLOSED), client.health());
+  }
+
+  @Test
+  void theHolderOfOneRequestAppliesToAllFeatures() {
+    String label = "x".repeat(Arguments.LABEL_CHARS_MAX);
+    Request first = COMPARE.user("bob").label(label).version("12.0").count(2);
+    var order = Request.orderOfAll(first, Request.of("merge").project("apollo").label(""));
+    var holder = new Holder("bob", "apollo", label);
+    assertEquals(
+        List.of(holder, holder), order.wanted().stream().map(Claim.Wanted::holder).toList());
   }
 
   @Test
@@ -111,6 +125,12 @@ class LicenseClientTest {
               () -> builder().revokedServerKeys("ed25519:9jjZsEmT"),
               () -> Request.of(null),
               () -> Request.of("x".repeat(Arguments.NAME_CHARS_MAX + 1)),
+              () -> COMPARE.user(""),
+              () -> COMPARE.user(null),
+              () -> COMPARE.project("x".repeat(Arguments.NAME_CHARS_MAX + 1)),
+              () -> COMPARE.label("x".repeat(Arguments.LABEL_CHARS_MAX + 1)),
+              () -> client.checkoutAll(COMPARE.user("ann"), Request.of("merge").user("bob")),
+              () -> client.borrow(COMPARE.user("bob"), Duration.ofHours(1), Path.of("unused")),
               () -> COMPARE.count(0),
               () -> COMPARE.count(8, 2),
               () -> COMPARE.count(1_000_001),

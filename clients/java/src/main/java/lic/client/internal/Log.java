@@ -2,6 +2,7 @@ package lic.client.internal;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -81,7 +82,15 @@ public final class Log {
   public void report(String event, Object... fields) {
     write(event, fields);
     if (system != null) {
-      system.send(textOf(event, fields));
+      system.send(Level.DEBUG, textOf(event, fields));
+    }
+  }
+
+  /** As {@link #report}, at the level INFO of the product's log. */
+  public void inform(String event, Object... fields) {
+    write(event, fields);
+    if (system != null) {
+      system.send(Level.INFO, textOf(event, fields));
     }
   }
 

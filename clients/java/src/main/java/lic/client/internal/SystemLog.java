@@ -1,5 +1,6 @@
 package lic.client.internal;
 
+import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,9 @@ public final class SystemLog {
   /** Messages are dropped while this much text waits for the handlers. */
   static final int WAITING_CHARS_MAX = 64 * 1024;
 
-  private final Deque<String> waiting = new ArrayDeque<>();
+  private record Message(Level level, String text) {}
+
+  private final Deque<Message> waiting = new ArrayDeque<>();
   private final double startsAtMs;
   private int waitingChars;
   private boolean isClosed;
@@ -31,13 +34,13 @@ public final class SystemLog {
   }
 
   /** Never blocks or throws. */
-  synchronized void send(String message) {
+  synchronized void send(Level level, String text) {
     if (isClosed) {
       return;
     }
     if (waitingChars < WAITING_CHARS_MAX) {
-      waiting.add(message);
-      waitingChars += message.length();
+      waiting.add(new Message(level, text));
+      waitingChars += text.length();
     }
     try {
       if (sender == null) {
@@ -71,10 +74,11 @@ public final class SystemLog {
   }
 
   private void drain() {
-    for (String message = take(); message != null; message = take()) {
+    for (Message message = take(); message != null; message = take()) {
       try {
-        // The JDK's default configuration prints INFO and above.
-        System.getLogger("lic.client").log(System.Logger.Level.DEBUG, message);
+        System.Logger logger = System.getLogger("lic.client");
+        boolean isHidden = message.level == Level.DEBUG || LoggingSetup.isDefault(logger);
+        logger.log(isHidden ? Level.DEBUG : message.level, message.text);
       } catch (Throwable ignored) {
         continue;
       }
@@ -82,7 +86,7 @@ public final class SystemLog {
   }
 
   /** Null ends the thread. */
-  private synchronized String take() {
+  private synchronized Message take() {
     for (long leftMs = delayLeftMs(); leftMs > 0 && !isClosed; leftMs = delayLeftMs()) {
       try {
         wait(leftMs);
@@ -90,11 +94,11 @@ public final class SystemLog {
         continue;
       }
     }
-    String message = waiting.poll();
+    Message message = waiting.poll();
     if (message == null) {
       sender = null;
     } else {
-      waitingChars -= message.length();
+      waitingChars -= message.text.length();
     }
     return message;
   }

@@ -30,11 +30,22 @@ class SystemLogTest {
   }
 
   @Test
+  void usesTheLevelInfoOnlyInAProgramThatHasSetUpLogging() throws InterruptedException {
+    assertTrue(LoggingSetup.isDefault(System.getLogger("lic.client")));
+    try (var handler = new LogHandler(() -> {})) {
+      var log = new Log("", new SystemLog(0));
+      log.inform("probe");
+      assertEquals(Level.INFO, handler.records.take().getLevel());
+      log.close(HOUR_MS);
+    }
+  }
+
+  @Test
   void shortRunSendsNothingAndLeavesNoThread() {
     try (var handler = new LogHandler(() -> {})) {
       var log = new SystemLog(HOUR_MS);
       var others = Thread.getAllStackTraces().keySet();
-      log.send("probe");
+      log.send(System.Logger.Level.DEBUG, "probe");
       List<Thread> started =
           Thread.getAllStackTraces().keySet().stream()
               .filter(thread -> thread.getName().equals("lic-logger") && !others.contains(thread))
@@ -51,10 +62,10 @@ class SystemLogTest {
     var mayReturn = new CompletableFuture<Void>();
     try (var handler = new LogHandler(mayReturn::join)) {
       var log = new SystemLog(0);
-      log.send("first");
+      log.send(System.Logger.Level.DEBUG, "first");
       handler.next("first");
       for (int at = 0; at < 1000; at++) {
-        log.send("x".repeat(1024));
+        log.send(System.Logger.Level.DEBUG, "x".repeat(1024));
       }
       log.close(1);
       mayReturn.complete(null);

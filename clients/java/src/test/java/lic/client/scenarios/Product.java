@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
+import lic.client.Health;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.Source;
@@ -17,6 +18,7 @@ import lic.client.internal.borrow.BorrowedSeat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Encodings;
+import lic.client.internal.license.Holder;
 import lic.client.internal.license.Trust;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
@@ -95,6 +97,7 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
               Call.consume(Encodings.randomId(random, 16), wanted(step), Call.TIMEOUT_MS_DEFAULT));
       case "checkin" -> seats.get(step.text("seat")).close();
       case "features" -> begin(step, Call.status(Call.TIMEOUT_MS_DEFAULT));
+      case "connect" -> begin(step, Call.connect(Call.TIMEOUT_MS_DEFAULT));
       case "openBorrow" -> openBorrow(step, borrowFile);
       case "close" -> {
         goodbye = Call.goodbye(Engine.RELEASE_WAIT_MS);
@@ -102,6 +105,15 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
       }
       default -> throw new AssertionError("unknown call");
     }
+  }
+
+  Health health() {
+    logic.watch();
+    return logic.health();
+  }
+
+  long waitedMs(String seat) {
+    return seats.get(seat).waited().toMillis();
   }
 
   boolean holds(String seat) {
@@ -247,6 +259,7 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
         null,
         null,
         count,
-        count);
+        count,
+        new Holder(step.text("user", null), step.text("project", null), step.text("label", null)));
   }
 }

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import lic.client.Health;
+import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.testing.VirtualClocks;
 
@@ -28,8 +31,11 @@ final class Runner {
           entry("jump", "monotonicMs wallMs"),
           entry("holds", "seat is"),
           entry("store", "content"),
-          entry("checkout", "call as feature count version releasedAt waitMs"),
-          entry("consume", "call as feature count"),
+          entry("checkout", "call as feature count version releasedAt waitMs user project label"),
+          entry("consume", "call as feature count user project label"),
+          entry("connect", "call as"),
+          entry("health", "state server code"),
+          entry("waited", "seat ms"),
           entry("checkin", "call seat"),
           entry("features", "call as"),
           entry("close", "call"),
@@ -84,6 +90,8 @@ final class Runner {
       }
       case "jump" -> clocks.jump(step.number("monotonicMs"), step.number("wallMs"));
       case "holds" -> assertEquals(step.flag("is"), product.holds(step.text("seat")));
+      case "health" -> assertHealth(step, product.health());
+      case "waited" -> assertEquals(step.number("ms"), product.waitedMs(step.text("seat")), 1);
       case "store" -> Files.writeString(borrowFile, seen.resolve(step.value("content")).toString());
       default -> throw new AssertionError("unknown step");
     }
@@ -119,6 +127,12 @@ final class Runner {
 
   private double nowMs() {
     return clocks.now().monotonicMs();
+  }
+
+  private static void assertHealth(JsonObject step, Health health) {
+    assertEquals(step.text("state"), health.state().name().toLowerCase(Locale.ROOT));
+    assertEquals(step.text("server", null), health.server().orElse(null));
+    assertEquals(step.text("code", null), health.error().map(LicenseException::code).orElse(null));
   }
 
   private static void assertKnown(JsonObject object, String names) {

@@ -36,6 +36,11 @@ class ScenariosTest {
     return scenariosIn("operations.json");
   }
 
+  @TestFactory
+  Stream<DynamicTest> health() {
+    return scenariosIn("health.json");
+  }
+
   private Stream<DynamicTest> scenariosIn(String name) {
     JsonObject file = JsonParser.object(Repository.read("packages/protocol/scenarios/" + name));
     assertFalse(file.objects("scenarios").isEmpty());

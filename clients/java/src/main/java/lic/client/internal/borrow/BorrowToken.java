@@ -2,7 +2,6 @@ package lic.client.internal.borrow;
 
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +16,7 @@ import lic.client.internal.license.Claim;
 import lic.client.internal.license.Coverage;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.License;
+import lic.client.internal.license.Tally;
 import lic.client.internal.license.Vendor;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.license.VerifyingKey;
@@ -104,7 +104,10 @@ record BorrowToken(
     }
     Verdict verdict =
         Coverage.check(
-            license.entitlements(), new Claim(Claim.Kind.BORROW, wanted, seats), nowMs, List.of());
+            license.entitlements(),
+            new Claim(Claim.Kind.BORROW, wanted, seats),
+            nowMs,
+            new Tally());
     if (verdict instanceof Verdict.NotCovered refusal) {
       throw refusal.toException(seats.feature());
     }

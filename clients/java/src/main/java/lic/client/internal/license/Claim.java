@@ -27,13 +27,31 @@ public record Claim(Kind kind, Wanted wanted, Given given) {
       String display,
       String shareKey,
       int count,
-      int countMin) {
-    /** The same request for another range of seats. */
-    public Wanted withCount(int min, int max) {
-      return new Wanted(feature, version, releasedAt, display, shareKey, max, min);
+      int countMin,
+      Holder holder) {
+    /** A request for the client itself. */
+    public Wanted(
+        String feature,
+        String version,
+        String releasedAt,
+        String display,
+        String shareKey,
+        int count,
+        int countMin) {
+      this(feature, version, releasedAt, display, shareKey, count, countMin, Holder.NONE);
     }
 
-    /** The fields of a checkout. */
+    /** The same request for somebody else. */
+    public Wanted withHolder(Holder other) {
+      return new Wanted(feature, version, releasedAt, display, shareKey, count, countMin, other);
+    }
+
+    /** The same request for another range of seats. */
+    public Wanted withCount(int min, int max) {
+      return new Wanted(feature, version, releasedAt, display, shareKey, max, min, holder);
+    }
+
+    /** The fields of one feature in a checkout. */
     public JsonObject toJson() {
       return JsonObject.EMPTY
           .with("feature", feature)

@@ -1,7 +1,7 @@
 package lic.client.internal.license;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonWriter;
@@ -39,7 +39,7 @@ public final class Coverage {
    * Checks a claim together with the client's current uses. Only the expiry is compared with {@code
    * nowMs}.
    */
-  public static Verdict check(Entitlements licensed, Claim claim, double nowMs, List<Use> held) {
+  public static Verdict check(Entitlements licensed, Claim claim, double nowMs, Tally held) {
     NotCovered refusal =
         claim.kind() == Kind.RENEWAL ? null : checkRequest(claim.wanted(), claim.given());
     if (refusal != null) {
@@ -87,7 +87,7 @@ public final class Coverage {
     return new NotCovered(Reason.REQUEST, wanted + " was requested, not " + given + ".");
   }
 
-  private NotCovered refusal(double nowMs, List<Use> held) {
+  private NotCovered refusal(double nowMs, Tally held) {
     if (claim.kind() == Kind.RENEWAL) {
       return checkExpiry(nowMs);
     }
@@ -118,32 +118,50 @@ public final class Coverage {
       String metered = terms.text("metered", "");
       Object period =
           metered.equals("once") ? terms.text("startsAt", "") : claim.given().resetsAtMs();
-      return new Use(pool.key() + " " + metered + " " + period, amount, null, 0);
+      return new Use(pool.key() + " " + metered + " " + period, amount, null, 0, "");
     }
     int sharersMax =
         (int)
             (terms.has("named")
                 ? Integer.MAX_VALUE
                 : terms.number("sharersMax", Integer.MAX_VALUE));
-    return new Use(pool.key(), amount, claim.kind() == Kind.GRANT ? share() : null, sharersMax);
+    if (claim.kind() != Kind.GRANT) {
+      return new Use(pool.key(), amount, null, sharersMax, "");
+    }
+    String user = Objects.requireNonNullElse(claim.wanted().holder().user(), "");
+    return new Use(pool.key(), amount, share(user, sharersMax), sharersMax, user);
   }
 
   /**
-   * User and host are the same for all grants of a client, so their values are not part of a share.
+   * The host is the same for all grants of a client, so it is not part of a share. The terms are,
+   * as in the ledger.
    */
-  private String share() {
+  private String share(String user, int sharersMax) {
     List<String> fields = terms.textsIfAny("sharedBy");
     if (terms.has("named")) {
       fields = List.of("user");
     } else if (fields.isEmpty() && terms.has("suite")) {
       fields = List.of("user", "host");
     }
+    String login = fields.contains("user") ? loginOf(user) : "";
     String display = fields.contains("display") ? claim.wanted().display() : "";
     String key = fields.contains("key") ? claim.wanted().shareKey() : "";
     // A request that leaves out one of the fields shares with nobody.
     return fields.isEmpty() || display == null || key == null
         ? null
-        : JsonWriter.text(List.of(fields, display, key));
+        : JsonWriter.text(List.of(fields, sharersMax, login, display, key));
+  }
+
+  /**
+   * The client does not know the policy, so names that any policy could treat as one user are
+   * equal.
+   */
+  private static String loginOf(String user) {
+    String rest = user.substring(user.lastIndexOf('\\') + 1);
+    int at = rest.indexOf('@');
+    String login = at < 0 ? rest : rest.substring(0, at);
+    // A sigma has another lower case at the end of a word.
+    return login.toLowerCase(Locale.ROOT).replace('ς', 'σ');
   }
 
   private NotCovered checkKind() {
@@ -210,20 +228,12 @@ public final class Coverage {
     return null;
   }
 
-  private NotCovered checkCount(double nowMs, List<Use> held) {
-    var uses = new ArrayList<Use>();
-    for (Use other : held) {
-      if (other.pool().equals(use.pool()) || licensed.replaces(pool, other.pool())) {
-        uses.add(other);
-      }
-    }
-    NotCovered refusal = terms.has("named") ? checkNamed(uses) : null;
-    long before = Use.seatsOf(uses);
-    uses.add(use);
-    long after = Use.seatsOf(uses);
+  private NotCovered checkCount(double nowMs, Tally held) {
+    Tally.Outcome outcome = held.with(use, other -> licensed.replaces(pool, other));
+    NotCovered refusal = terms.has("named") ? checkNamed(outcome.sharers()) : null;
     // A grant that only shares held seats adds none, even if a smaller license has fewer than are
     // held.
-    long count = after == before ? use.amount() : after;
+    long count = outcome.added() == 0 ? use.amount() : outcome.seats();
     // Overdraft seats are never borrowed.
     double allowed = pool.mostAtOnce(nowMs - CLOCK_AHEAD_MS_MAX, claim.kind() != Kind.BORROW);
     if (refusal != null || count <= allowed) {
@@ -240,13 +250,12 @@ public final class Coverage {
             + ".");
   }
 
-  private NotCovered checkNamed(List<Use> others) {
+  private NotCovered checkNamed(long sharers) {
     long usesMax = (long) terms.number("sharersMax", Integer.MAX_VALUE);
     if (use.amount() > 1) {
       return new NotCovered(
           Reason.COUNT, feature() + " allows one seat per named user; got " + use.amount() + ".");
-    } else if (others.stream().filter(other -> Objects.equals(other.share(), use.share())).count()
-        >= usesMax) {
+    } else if (sharers > usesMax) {
       return new NotCovered(
           Reason.COUNT, feature() + " allows " + usesMax + " checkouts per named user.");
     }

@@ -153,8 +153,9 @@ public final class LocalCount {
   }
 
   private double available(Pool pool, JsonObject who) {
-    return Math.max(0, pool.lastPart().seats() - Use.seatsOf(usesOf(pool).toList()))
-        + shared(pool, who);
+    var taken = new PoolSeats();
+    usesOf(pool).forEach(use -> taken.count(use, 1));
+    return Math.max(0, pool.lastPart().seats() - taken.seats()) + shared(pool, who);
   }
 
   private long shared(Pool pool, JsonObject who) {
@@ -175,7 +176,7 @@ public final class LocalCount {
         pool.terms().has("suite")
             ? JsonWriter.text(List.of(who.text("user"), who.text("host")))
             : null;
-    return new Use(pool.key(), count, share, Integer.MAX_VALUE);
+    return new Use(pool.key(), count, share, Integer.MAX_VALUE, "");
   }
 
   private static void denyIfNone(List<?> left, Claim.Wanted wanted, String code, String why) {

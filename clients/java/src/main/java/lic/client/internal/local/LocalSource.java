@@ -116,13 +116,19 @@ public final class LocalSource implements SeatSource {
   }
 
   @Override
+  public void connect() {
+    LocalLicense edition = license;
+    LicenseClock.Reading time = timeOf(edition);
+    if (edition.from(time.firstUseMs()).endsMs().noneMatch(endMs -> time.atMs() < endMs)) {
+      throw withAdvice(
+          new LicenseException("EXPIRED", "All features of the license have expired."));
+    }
+  }
+
+  @Override
   public List<LicensedFeature> features() {
     LocalLicense edition = license;
-    LicenseTime stored = stores.read().time(edition.issuedAtMs());
-    Moment now = clocks.now();
-    return edition
-        .from(new LicenseClock(edition, now.wallMs()).read(remembered(now), stored).firstUseMs())
-        .features(name);
+    return edition.from(timeOf(edition).firstUseMs()).features(name);
   }
 
   @Override
@@ -195,6 +201,13 @@ public final class LocalSource implements SeatSource {
     }
     written = new Written(edition, done.reading, done.now, clocks.now());
     seats.forEach(LocalSeat::state);
+  }
+
+  /** Writes nothing to the store. */
+  private LicenseClock.Reading timeOf(LocalLicense edition) {
+    LicenseTime stored = stores.read().time(edition.issuedAtMs());
+    Moment now = clocks.now();
+    return new LicenseClock(edition, now.wallMs()).read(remembered(now), stored);
   }
 
   private LicenseTime remembered(Moment now) {

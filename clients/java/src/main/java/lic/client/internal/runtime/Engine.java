@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import lic.client.Health;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Trust;
@@ -86,6 +87,16 @@ public final class Engine implements GrantedSeat.Owner {
       ProxyFallbackDialer fallback, Options options, Executor events, Threads threads) {
     var tls = new TlsNetwork(options.proxy(), new Names(), events, threads);
     return fallback == null ? tls : fallback.over(tls);
+  }
+
+  /** Makes the logic keep a connection to the leader even while it is idle. Idempotent. */
+  public void watch() {
+    post(logic::watch);
+  }
+
+  /** Does not wait for the thread of the logic. */
+  public Health health() {
+    return hasFailed() ? new Health(whyEnded()) : logic.health();
   }
 
   /** Whether an error has ended the engine with all its seats. */
@@ -276,7 +287,7 @@ public final class Engine implements GrantedSeat.Owner {
 
   /**
    * Sleeps until an action arrives, or until the logic's next deadline. Then runs all actions that
-   * wait: a pass looks at every call and grant, and must not take unread answers for silence.
+   * wait: a pass must not take unread answers for silence.
    */
   private void runNext(double dueMs) {
     try {

@@ -1,5 +1,6 @@
 package lic.client.internal.runtime;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 import lic.client.internal.license.Claim;
@@ -33,6 +34,7 @@ public final class GrantedSeat extends LicensedSeat {
     this.owner = owner;
     this.clocks = clocks;
     woken = clocks.now();
+    setWaited(Duration.ofMillis(holding.waitedMs()));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package lic.client.internal.runtime;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +15,8 @@ public abstract class LicensedSeat implements Seat {
   /** The threads of the seat's client. */
   protected final Threads threads;
 
+  private volatile Duration waited = Duration.ZERO;
+
   /** For a client with these threads. */
   protected LicensedSeat(Threads threads) {
     this.threads = threads;
@@ -27,6 +30,16 @@ public abstract class LicensedSeat implements Seat {
 
   /** What the license says of the seats now. */
   protected abstract Verdict.Covered terms();
+
+  /** Records how long the checkout has waited, before the product gets the seat. */
+  public final void setWaited(Duration duration) {
+    waited = duration;
+  }
+
+  @Override
+  public Duration waited() {
+    return waited;
+  }
 
   @Override
   public void onChange(Consumer<State> listener) {

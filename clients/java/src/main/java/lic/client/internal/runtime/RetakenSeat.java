@@ -48,6 +48,7 @@ public final class RetakenSeat extends LicensedSeat {
     this.attempts = attempts;
     this.isActivated = isActivated;
     current = first;
+    setWaited(first.waited());
     first.watch(this::changed);
   }
 

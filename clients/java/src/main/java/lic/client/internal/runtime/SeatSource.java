@@ -19,6 +19,9 @@ public interface SeatSource {
   /** Takes seats of all features, or of none. */
   List<LicensedSeat> checkout(Order order);
 
+  /** Returns once the source could decide a checkout. Takes no seat, and starts no trial. */
+  void connect();
+
   /** Takes no seat. */
   List<LicensedFeature> features();
 

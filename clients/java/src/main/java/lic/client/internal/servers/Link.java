@@ -36,6 +36,7 @@ public final class Link implements Connection.Listener {
   private final Dialer dialer;
   private final Clocks clocks;
   private final Deque<ServerMessage> inbox = new ArrayDeque<>();
+  private final Probe probe = new Probe();
   private Moment dialled;
   private Connection connection;
   private boolean isLookingUp;
@@ -52,6 +53,7 @@ public final class Link implements Connection.Listener {
   private boolean hasCarriedSession;
   private boolean wasUsed;
   private boolean isGivenUp;
+  private boolean isSilent;
   private boolean isForeign;
   private boolean hasStalled;
   private LicenseException failure;
@@ -101,6 +103,8 @@ public final class Link implements Connection.Listener {
   public void received(String text) {
     try {
       ServerMessage message = ServerMessage.parse(text);
+      probe.heard(clocks.now().monotonicMs());
+      isSilent = false;
       if (welcome == null) {
         greeted(message);
       } else if (message.body() instanceof Body.Control next) {
@@ -163,6 +167,12 @@ public final class Link implements Connection.Listener {
     }
   }
 
+  /** Probes the link if it is quiet. Returns whether a probe has got no answer in time. */
+  public boolean probe(Step step) {
+    probe.sendIfDue(connection, step);
+    return probe.isOverdue(step);
+  }
+
   /** Sends a message. */
   public void send(JsonObject message) {
     wasUsed = welcome != null;
@@ -182,6 +192,24 @@ public final class Link implements Connection.Listener {
   /** Whether the server has been silent for so long that it is dialled again beside this link. */
   public boolean isGivenUp() {
     return isGivenUp;
+  }
+
+  /** Whether no message has arrived since the link was given up. */
+  public boolean isSilent() {
+    return isSilent;
+  }
+
+  /**
+   * The name of the leader that this server is or relays to. Null if there is none, or it is
+   * silent.
+   */
+  public String leaderName() {
+    if (!isReady() || isSilent) {
+      return null;
+    } else if (control.isLeader()) {
+      return welcome().serverName();
+    }
+    return control.relays() ? control.leaderName() : null;
   }
 
   /** Is told that the server has answered, perhaps after the link was given up. */
@@ -236,6 +264,7 @@ public final class Link implements Connection.Listener {
 
   void giveUp() {
     isGivenUp = true;
+    isSilent = true;
     dialer.log.report("connection silent", "address", address);
   }
 
@@ -251,6 +280,11 @@ public final class Link implements Connection.Listener {
 
   double controlSinceMs() {
     return controlSinceMs;
+  }
+
+  /** When the last message arrived, monotonic. */
+  double heardMs() {
+    return probe.heardMs();
   }
 
   boolean isLookingUp() {

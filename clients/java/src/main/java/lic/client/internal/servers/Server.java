@@ -145,8 +145,7 @@ final class Server {
    * died. A slow server keeps it for long enough to become the session's relay.
    */
   void dropIfQuiet(Step step, double quietMs) {
-    if (isReady()
-        && step.reached(link.controlSinceMs() + Math.max(quietMs, 2 * link.handshakeMs()))) {
+    if (isReady() && step.reached(link.heardMs() + Math.max(quietMs, 2 * link.handshakeMs()))) {
       drop();
     }
   }

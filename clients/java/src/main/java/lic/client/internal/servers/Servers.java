@@ -217,6 +217,16 @@ public final class Servers {
     }
   }
 
+  /** Probes the links beside {@code current}, and ends the silent ones. */
+  public void probeOthers(Step step, Link current) {
+    for (Link link : ready()) {
+      if (link != current && link.probe(step)) {
+        link.failed("no answer");
+        step.again();
+      }
+    }
+  }
+
   /** Ends all links and dials but one, which may be null. */
   public void keepOnly(Link kept) {
     pollDetached(kept);

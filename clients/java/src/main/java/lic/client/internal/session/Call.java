@@ -8,6 +8,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
+import lic.client.internal.license.Holder;
 import lic.client.internal.license.License;
 import lic.client.internal.license.Use;
 import lic.client.internal.servers.Connection;
@@ -26,6 +27,8 @@ public final class Call {
     RETURN("returned"),
     PRESENT("presented"),
     STATUS("statusAnswer"),
+    /** Sends nothing, and ends once the client has a leader. */
+    CONNECT,
     CANCEL("done", "granted"),
     CHECKIN("done"),
     ACKNOWLEDGE("done"),
@@ -49,7 +52,7 @@ public final class Call {
 
     /** Whether it belongs to a session. */
     boolean isNumbered() {
-      return this != RETURN && this != PRESENT && this != STATUS;
+      return this != RETURN && this != PRESENT && this != STATUS && this != CONNECT;
     }
   }
 
@@ -101,8 +104,16 @@ public final class Call {
   /** How often its grants have ended before the product got them. */
   int endedGrants;
 
-  /** Whether an abandoned checkout has got seats ahead of this request. */
-  boolean isDisplaced;
+  /**
+   * How often abandoned checkouts had got seats when it was asked for. Maximal once it is queued.
+   */
+  long displacementsBefore;
+
+  /** The sequence number of its last entry in a queue. */
+  long queuedSeq;
+
+  /** When it first had to wait for seats. Infinite until then. */
+  private double queuedMs = Double.POSITIVE_INFINITY;
 
   private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
 
@@ -152,6 +163,11 @@ public final class Call {
     return new Call(Type.STATUS, JsonObject.EMPTY, List.of(), timeoutMs, 0);
   }
 
+  /** Waits for a leader, and makes the client watch its servers. */
+  public static Call connect(double timeoutMs) {
+    return new Call(Type.CONNECT, JsonObject.EMPTY, List.of(), timeoutMs, 0);
+  }
+
   /** Checks a grant in. */
   public static Call checkin(String grant, double timeoutMs) {
     return new Call(Type.CHECKIN, JsonObject.EMPTY.with("grant", grant), List.of(), timeoutMs, 0);
@@ -179,6 +195,11 @@ public final class Call {
       case CONSUME -> fields.text("consumption");
       default -> null;
     };
+  }
+
+  /** Whom it is for. All features of a checkout have the same holder. */
+  Holder holder() {
+    return type == Type.CHECKOUT || type == Type.CONSUME ? wanted.get(0).holder() : Holder.NONE;
   }
 
   /** Makes the call fail as soon as a connection to every address has failed. */
@@ -274,7 +295,13 @@ public final class Call {
     return startedMs + waitMs;
   }
 
-  void waitsAt(int next) {
+  /** How long it has waited for seats, in whole milliseconds. */
+  long waitedMs(Moment now) {
+    return (long) Math.ceil(Math.max(0, now.monotonicMs() - queuedMs));
+  }
+
+  void waitsAt(int next, Moment now) {
+    queuedMs = Math.min(queuedMs, now.monotonicMs());
     if (next != position) {
       position = next;
       updates.add(new Waiting(next));

@@ -2,6 +2,8 @@ package lic.client.internal.session;
 
 import java.util.Map;
 import lic.client.LicenseException;
+import lic.client.SeatLostException;
+import lic.client.internal.wire.Body;
 
 /** The errors with which the client itself ends a call. */
 final class CallErrors {
@@ -17,10 +19,19 @@ final class CallErrors {
     String feature = ended.claim().wanted().feature();
     String reason = ended.end().code();
     String message = "The seat of \"%s\" ended before the checkout completed: %s.";
+    return new SeatLostException(
+        "GRANT_ENDED", message.formatted(feature, reason), feature, reason);
+  }
+
+  static LicenseException upgradeRequired() {
     return new LicenseException(
-        "GRANT_ENDED",
-        message.formatted(feature, reason),
-        Map.of("feature", feature, "reason", reason));
+        "UPGRADE_REQUIRED",
+        "The license servers do not support a user or project for each request. Ask the"
+            + " administrator to upgrade the servers and finalize the upgrade.");
+  }
+
+  static LicenseException denied(Body.Denied denial) {
+    return new LicenseException(denial.code(), denial.message(), denial.details().toMap());
   }
 
   /** The same error, whose message begins with the advice. */

@@ -1,7 +1,5 @@
 package lic.client.internal.session;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,7 +10,6 @@ import java.util.function.DoubleFunction;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
 import lic.client.Seat;
-import lic.client.internal.license.Claim;
 import lic.client.internal.license.Issuer;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
@@ -33,13 +30,13 @@ final class Calls {
 
   final Holdings holdings = new Holdings();
   final ReleaseWait releaseWait = new ReleaseWait();
-  final Deque<Call> unsent = new ArrayDeque<>();
+  final Set<Call> unsent = new LinkedHashSet<>();
+  final Releases releases = new Releases(holdings, unsent::add);
 
   /** Entries in the servers' queues, by the sequence number of the checkout. */
   final Map<Long, Call> queued = new TreeMap<>();
 
-  /** The calls that a thread of the product waits for. */
-  private final Set<Call> awaited = new LinkedHashSet<>();
+  private final AwaitedCalls awaited = new AwaitedCalls();
 
   /** Checkouts that wait for the servers to open. Each is repeated at its deadline. */
   private final Set<Call> postponed = new HashSet<>();
@@ -47,13 +44,16 @@ final class Calls {
   /** When a server last decided a call. */
   private double answeredMs = Double.NEGATIVE_INFINITY;
 
+  /** How often an abandoned checkout has got seats, ahead of the requests that were pending. */
+  private long displacements;
+
   boolean isAwaited() {
     return awaited.size() > postponed.size();
   }
 
   /** Whether the product waits for a checkin or a goodbye, or has waited in vain. */
   boolean isGivingBack() {
-    return releaseWait.isStalled() || awaited.stream().anyMatch(call -> call.type.givesBack());
+    return releaseWait.isStalled() || awaited.isAnyGivingBack();
   }
 
   boolean isAnyPending() {
@@ -70,9 +70,12 @@ final class Calls {
   /** Makes a new request for a call, unless it is abandoned. */
   void ask(Call call, Moment now) {
     if (!call.isAbandoned) {
-      call.isDisplaced = false;
+      call.displacementsBefore = displacements;
       call.deadlineMs = Math.min(call.deadlineMs, now.monotonicMs() + call.timeoutMs);
-      unsent.add(call);
+      awaited.wake(call);
+      if (call.type != Call.Type.CONNECT) {
+        unsent.add(call);
+      }
     }
   }
 
@@ -87,9 +90,20 @@ final class Calls {
 
   /** Sends these calls before all others, in their order. */
   void putBack(List<Call> calls) {
-    for (int at = calls.size() - 1; at >= 0; at--) {
-      unsent.addFirst(calls.get(at));
-    }
+    List<Call> others = List.copyOf(unsent);
+    unsent.clear();
+    unsent.addAll(calls);
+    unsent.addAll(others);
+  }
+
+  void sent(Call call) {
+    call.othersAnswered(answeredMs);
+    call.wasSent = true;
+  }
+
+  /** Is told that the client has a leader. */
+  void connected() {
+    awaited.connecting().forEach(call -> finish(call, new Body.Empty()));
   }
 
   void finish(Call call, Body answer) {
@@ -117,23 +131,21 @@ final class Calls {
     awaited.remove(call);
     postponed.remove(call);
     unsent.remove(call);
-    call.holdings.forEach(this::release);
+    call.holdings.forEach(releases::giveBack);
     if (call.units != null) {
-      holdings.countUnits(call.units, -1);
+      holdings.tally.remove(call.units);
     }
     if (call.wasSent && (call.type == Call.Type.CONSUME || call.type == Call.Type.BORROW)) {
       unsent.add(Call.giveBack(call.returnId(), 0));
     }
-    for (var entry : queued.entrySet()) {
-      if (entry.getValue() == call) {
-        unsent.add(Call.cancel(entry.getKey()));
-      }
+    if (isQueued(call)) {
+      unsent.add(Call.cancel(call.queuedSeq));
     }
   }
 
   /** Fails all calls but those that give something back. */
   void failAll(Supplier<LicenseException> error) {
-    for (Call call : List.copyOf(awaited)) {
+    for (Call call : awaited.all()) {
       if (!call.type.givesBack()) {
         fail(call, error.get());
       }
@@ -149,39 +161,32 @@ final class Calls {
 
   /** Fails the calls that try each address only once, if they began by this time. */
   void failFast(double beganByMs, Supplier<LicenseException> error) {
-    for (Call call : List.copyOf(awaited)) {
-      if (call.failsFast && call.startedMs <= beganByMs) {
-        fail(call, error.get());
-      }
-    }
-  }
-
-  /** Gives a grant back in the background. */
-  void release(Holding holding) {
-    if (holdings.remove(holding, Seat.End.CHECKED_IN)) {
-      unsent.add(Call.checkin(holding.grant().id(), 0));
-    }
+    awaited.failingFast(beganByMs).forEach(call -> fail(call, error.get()));
   }
 
   /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
   void poll(
       Step step, boolean isBound, Progress progress, DoubleFunction<LicenseException> unavailable) {
-    Set<Call> inQueue = new HashSet<>(queued.values());
-    for (Call call : List.copyOf(awaited)) {
+    for (Call call : awaited.due(step)) {
+      boolean waitsForSeats = postponed.contains(call) || isQueued(call);
       call.othersAnswered(answeredMs);
       if (call.endedGrant() != null) {
         endedEarly(call, call.endedGrant(), step.now());
         step.again();
       } else if (call.isConfirmed(step.now())) {
         finish(call, new Body.Empty());
-      } else if (isOverdue(call, inQueue, progress, step)) {
+      } else if (isOverdue(call, waitsForSeats, progress, step)) {
         overdue(call, isBound, unavailable, step.now());
         step.again();
+      } else {
+        awaited.rest(call, waitsForSeats, step);
       }
     }
   }
 
   void answered(Call call, ServerMessage answer, Issuer issuer, Moment now) {
+    call.othersAnswered(answeredMs);
+    awaited.wake(call);
     answeredMs = now.monotonicMs();
     call.wasAnswered = true;
     call.license = issuer.license();
@@ -208,48 +213,31 @@ final class Calls {
   /** Handles a message that answers no request. Idempotent. */
   void notice(ServerMessage message, Issuer issuer, Moment now) {
     if (message.body() instanceof Body.Ends ends) {
-      end(ends);
+      releases.end(ends);
     } else if ((message.body() instanceof Body.Granted || message.body() instanceof Body.Denied)
         && queued.containsKey(message.seq())) {
       answered(queued.remove(message.seq()), message, issuer, now);
     }
   }
 
-  /** The client stops holding, and then acknowledges (guarantee L5 Ending grants). */
-  void end(Body.Ends ends) {
-    for (var end : ends.grants().entrySet()) {
-      Holding holding = holdings.get(end.getKey());
-      if (holding != null && holdings.remove(holding, end.getValue()) && !ends.areOver()) {
-        unsent.add(Call.acknowledge(end.getKey()));
-      }
-    }
-  }
-
   /** The answer lists everything that still exists. */
   void resumed(Body.Resumed answer, Issuer issuer, Moment now) {
     releaseWait.serverAnswered();
-    holdings.endStayingLost(answer, now).forEach(this::release);
+    holdings.endStayingLost(answer, now).forEach(releases::giveBack);
     holdings.keepListed(answer);
-    recheck(issuer, now);
+    releases.recheck(issuer, now);
     for (Grant grant : answer.grants()) {
       if (queued.containsKey(grant.checkoutSeq())) {
         granted(queued.remove(grant.checkoutSeq()), List.of(grant), issuer, now);
       }
     }
-    endIfEnding(answer.grants());
+    releases.endIfEnding(answer.grants());
     for (Long seq : List.copyOf(queued.keySet())) {
       if (answer.queue().containsKey(seq)) {
-        queued.get(seq).waitsAt(answer.queue().get(seq));
+        queued.get(seq).waitsAt(answer.queue().get(seq), now);
       } else {
         ask(queued.remove(seq), now);
       }
-    }
-  }
-
-  /** Gives back the grants whose leases this server may not extend. */
-  void recheck(Issuer issuer, Moment now) {
-    for (Holding refused : holdings.recheck(issuer, now)) {
-      release(refused);
     }
   }
 
@@ -275,49 +263,33 @@ final class Calls {
       isUnusable |= grant.ending() != null || grant.notOpen();
     }
     if (call.isAbandoned) {
-      displaceUnqueued();
+      displacements++;
     }
     if (call.isAbandoned || isUnusable || grants.size() != call.wanted.size()) {
-      giveBackUnheld(grants);
+      releases.giveBackUnheld(grants);
       ask(call, now);
       return;
     }
     try {
-      call.holdings = holdings.add(call.wanted, grants, issuer, now);
+      call.holdings = holdings.add(call, grants, issuer, now);
+      awaited.wake(call);
       call.deadlineMs = now.monotonicMs() + call.timeoutMs;
     } catch (LicenseException notCovered) {
-      giveBackUnheld(grants);
+      releases.giveBackUnheld(grants);
       refuse(call, notCovered);
     }
   }
 
-  private void displaceUnqueued() {
-    awaited.forEach(call -> call.isDisplaced = true);
-    queued.values().forEach(call -> call.isDisplaced = false);
-  }
-
-  private void endIfEnding(List<Grant> grants) {
-    for (Grant grant : grants) {
-      if (grant.ending() != null) {
-        end(new Body.Ends(Map.of(grant.id(), grant.ending()), false));
-      }
-    }
-  }
-
-  private void giveBackUnheld(List<Grant> grants) {
-    for (Grant grant : grants) {
-      if (holdings.get(grant.id()) == null) {
-        unsent.add(
-            grant.ending() == null ? Call.checkin(grant.id(), 0) : Call.acknowledge(grant.id()));
-      }
-    }
+  private boolean isQueued(Call call) {
+    return queued.get(call.queuedSeq) == call;
   }
 
   private void queued(Call call, long seq, int position, Moment now) {
     queued.put(seq, call);
-    call.isDisplaced = false;
+    call.queuedSeq = seq;
+    call.displacementsBefore = Long.MAX_VALUE;
     call.deadlineMs = Math.max(call.waitEndMs(), now.monotonicMs()) + WAIT_GRACE_MS;
-    call.waitsAt(position);
+    call.waitsAt(position, now);
     if (call.isAbandoned) {
       unsent.add(Call.cancel(seq));
     }
@@ -332,14 +304,14 @@ final class Calls {
     if (call.isAbandoned) {
       return;
     }
-    if (call.isDisplaced) {
+    if (displacements > call.displacementsBefore) {
       ask(call, now);
     } else if (denial.code().equals("NOT_OPEN_YET") && opensAtMs < call.waitEndMs()) {
       call.deadlineMs = opensAtMs;
       postponed.add(call);
-      call.waitsAt(1);
+      call.waitsAt(1, now);
     } else {
-      refuse(call, new LicenseException(denial.code(), denial.message(), denial.details().toMap()));
+      refuse(call, CallErrors.denied(denial));
     }
   }
 
@@ -348,27 +320,24 @@ final class Calls {
       return;
     }
     try {
-      var claim = new Claim(Claim.Kind.CONSUMPTION, call.wanted.get(0), answer.units());
-      call.units = Cover.of(issuer, claim, now.wallMs(), holdings.uses()).terms().use();
-      holdings.countUnits(call.units, 1);
+      call.units = holdings.addUnits(call.wanted.get(0), answer.units(), issuer, now);
       finish(call, answer);
     } catch (LicenseException notCovered) {
       fail(call, notCovered);
     }
   }
 
-  private boolean isOverdue(Call call, Set<Call> inQueue, Progress progress, Step step) {
+  private boolean isOverdue(Call call, boolean waitsForSeats, Progress progress, Step step) {
     if (call.type.givesBack()) {
       return releaseWait.isOverdue(call, progress, step);
     }
-    boolean waitsForSeats = postponed.contains(call) || inQueue.contains(call);
     return waitsForSeats ? step.reached(call.deadlineMs) : call.hasTimedOut(step, progress);
   }
 
   /** A grant has ended before the product got it, so another user may have its seats. */
   private void endedEarly(Call call, Holding ended, Moment now) {
     if (Holding.isAccident(ended.end()) && ++call.endedGrants < Call.GRANTS_MAX) {
-      call.holdings.forEach(this::release);
+      call.holdings.forEach(releases::giveBack);
       call.holdings = List.of();
       ask(call, now);
     } else {
@@ -383,9 +352,12 @@ final class Calls {
       ask(call, now);
     } else if (call.type.givesBack()) {
       // The request continues in the background.
+      if (!releaseWait.isStalled()) {
+        awaited.wakeGivingBack();
+      }
       releaseWait.waitedInVain(call);
       finish(call, new Body.Empty());
-    } else if (isBound && queued.containsValue(call)) {
+    } else if (isBound && isQueued(call)) {
       fail(call, CallErrors.waitOver(call));
     } else {
       fail(call, unavailable.apply(now.monotonicMs() - call.startedMs));

@@ -3,6 +3,7 @@ package lic.client.internal.session;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import lic.client.Health;
 import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
@@ -29,6 +30,7 @@ public final class ClientLogic {
   private final Session session;
   private final Calls calls;
   private final Patience patience;
+  private final LeaderWatch watch;
   private final SearchTiming timing;
   private final Servers servers;
   private final Dialer dialer;
@@ -59,7 +61,8 @@ public final class ClientLogic {
     session = new Session(identity, random);
     calls = session.calls;
     patience = new Patience(session, controlWaitMs);
-    timing = new SearchTiming(session, random);
+    watch = new LeaderWatch(dialer.log());
+    timing = new SearchTiming(session, watch, random);
     servers = new Servers(addresses, dialer, random);
     this.dialer = dialer;
     this.clocks = clocks;
@@ -74,9 +77,26 @@ public final class ClientLogic {
     timing.endSearch();
   }
 
+  /** From now on, the client keeps a connection to the leader even while it is idle. */
+  public void watch() {
+    watch.start(clocks.now().monotonicMs());
+  }
+
+  /** As of the last pass. Any thread may call it. */
+  public Health health() {
+    return watch.health();
+  }
+
   /** Begins a call. It waits for no pause after earlier dials. */
   public void begin(Call call) {
+    if (call.type == Call.Type.CONNECT) {
+      watch();
+    }
     if (!isConnected()) {
+      if (!session.needsServer() && !calls.isAwaited()) {
+        // The refusals that the search of a watch has met may be outdated.
+        timing.endSearch();
+      }
       servers.hurry(Double.NEGATIVE_INFINITY);
       // Only the first of several calls does this, so that a slow network can complete a dial.
       if (!calls.isAwaited()) {
@@ -108,6 +128,7 @@ public final class ClientLogic {
 
   /** Ends all calls and grants. No server is dialled for a session that has nothing. */
   public void sayGoodbye(Call goodbye, Supplier<LicenseException> closed) {
+    watch.close();
     calls.failAll(closed);
     boolean hasServer = session.isBound() || session.needsServer();
     calls.holdings.removeAll(Seat.End.CHECKED_IN);
@@ -159,20 +180,25 @@ public final class ClientLogic {
       giveUpIfSilent(step);
     }
     servers.poll(step, link);
-    if (servers.haveFailedPermanently(timing.fromMs())) {
+    if (watch.isStarted()) {
+      probe(step);
+    }
+    boolean isRefused = servers.haveFailedPermanently(timing.fromMs());
+    if (isRefused) {
       calls.failAll(servers::failure);
     } else if (!isConnected()) {
       calls.failFast(servers.allFailedSinceMs(), servers::failure);
     }
     calls.poll(step, isConnected() && session.isBound(), progress(), this::unavailable);
     use(servers.best(step, isRelayed ? link : null, timing.fromMs()), step);
+    watchLeader(step, isRefused);
     if (isConnected() && session.restartIfStale(step.now()) && link.wasUsed()) {
       // A late result from the old session's queue would pass for one of the next session.
       link.failed("no answer within a lease");
       step.again();
     } else if (isConnected()) {
       gate.watchExpiry(step);
-      for (JsonObject message : session.outgoing(step)) {
+      for (JsonObject message : session.outgoing(step, link.control())) {
         link.send(message);
         step.again();
       }
@@ -215,8 +241,36 @@ public final class ClientLogic {
     double silenceMs = patience.giveUpAfterMs(link, step.now());
     if (isConnected() && !gate.isWaiting() && step.waited(session.silentSinceMs(), silenceMs)) {
       patience.gaveUpAfter(silenceMs);
-      givenUpMs = step.nowMs();
-      servers.giveUp(link, givenUpMs);
+      giveUp(step);
+    }
+  }
+
+  private void giveUp(Step step) {
+    givenUpMs = step.nowMs();
+    servers.giveUp(link, givenUpMs);
+  }
+
+  private void probe(Step step) {
+    servers.probeOthers(step, link);
+    if (link == null || !link.isReady()) {
+      return;
+    }
+    boolean owesNoAnswer = session.silentSinceMs() == Double.POSITIVE_INFINITY;
+    if (link.probe(step) && !link.isSilent()) {
+      giveUp(step);
+    } else if (link.isGivenUp() && !link.isSilent() && owesNoAnswer) {
+      link.answered();
+      step.again();
+    }
+  }
+
+  private void watchLeader(Step step, boolean isRefused) {
+    String leader = link == null ? null : link.leaderName();
+    if (leader == null) {
+      watch.missing(step, isRefused, servers::failureAfter);
+    } else {
+      watch.found(leader);
+      calls.connected();
     }
   }
 
@@ -281,14 +335,14 @@ public final class ClientLogic {
    */
   private void search(Step step) {
     boolean hasLeader = isConnected() && !isRelayed;
-    if (!session.needsServer()
+    if (!session.needsServer() && !watch.isStarted()
         || hasLeader
             && !step.reached(session.unservedSinceMs() + patience.askOthersAfterMs(link))) {
       timing.endSearch();
       servers.keepOnly(link);
     } else if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
       servers.search(step, timing.pace(step.now()));
-      if (timing.isLostSoon(step)) {
+      if (watch.isUnavailable() || timing.isLostSoon(step)) {
         servers.redial(step, Patience.LOST_REDIAL_MS, link);
       }
     }

@@ -61,7 +61,7 @@ final class Heartbeats {
       return null;
     }
     sent = step.now();
-    List<JsonObject> idle = calls.holdings.idle(step.nowMs());
+    List<JsonObject> idle = calls.holdings.activity.idle(step.nowMs());
     return JsonObject.EMPTY.with("t", "heartbeat").with("number", ++number).with("idle", idle);
   }
 

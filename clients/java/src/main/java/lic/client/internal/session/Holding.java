@@ -19,7 +19,9 @@ public final class Holding {
 
   private final Grant grant;
   private final Claim claim;
+  private final Holdings owner;
   private final Lease lease;
+  private final long waitedMs;
   private final AtomicReference<Seat.End> end = new AtomicReference<>();
   private volatile Cover cover;
   private volatile Use use;
@@ -28,11 +30,13 @@ public final class Holding {
   private volatile double seenLostMs = Double.POSITIVE_INFINITY;
   private final Watchers watchers = new Watchers();
 
-  Holding(Grant grant, Claim claim, Cover cover, Lease lease) {
+  Holding(Grant grant, Claim claim, Cover cover, Holdings owner, long waitedMs) {
     this.grant = grant;
     this.claim = claim;
     this.cover = cover;
-    this.lease = lease;
+    this.owner = owner;
+    this.waitedMs = waitedMs;
+    lease = owner.lease;
     use = cover.terms().use();
     leaseMs = grant.leaseMs();
   }
@@ -45,6 +49,11 @@ public final class Holding {
   /** As the server has stated it at the checkout. */
   public Grant grant() {
     return grant;
+  }
+
+  /** How long its checkout waited in the queue. */
+  public long waitedMs() {
+    return waitedMs;
   }
 
   /** What the newest license that covers the grant says of it. */
@@ -83,6 +92,12 @@ public final class Holding {
   /** The product has seen a loss that is not reported, so it may wait to hear of its end. */
   public void seenLost(Moment now) {
     seenLostMs = now.monotonicMs();
+    owner.reports.lossSeen();
+  }
+
+  /** Whether the product has seen a loss, and has been told nothing since. */
+  boolean isSeenLost() {
+    return seenLostMs != Double.POSITIVE_INFINITY;
   }
 
   /** Why the grant has ended, or null. */
@@ -97,7 +112,11 @@ public final class Holding {
 
   /** Records activity of the user. */
   public void active(Moment now) {
+    boolean isFirst = Double.isNaN(activeMs);
     activeMs = now.monotonicMs();
+    if (isFirst) {
+      owner.activity.add(this);
+    }
   }
 
   /** The listener must not block. A change that it has missed is reported at once. */

@@ -6,12 +6,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import lic.client.LicenseException;
 import lic.client.Seat;
-import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Coverage;
 import lic.client.internal.license.Issuer;
 import lic.client.internal.license.License;
+import lic.client.internal.license.Tally;
 import lic.client.internal.license.Use;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.time.Moment;
@@ -24,14 +25,16 @@ import lic.client.internal.wire.Grant;
  */
 final class Holdings {
   final Lease lease = new Lease();
+  final Reports reports = new Reports();
+  final Activity activity = new Activity();
 
   private final Map<String, Holding> byId = new LinkedHashMap<>();
 
-  /** Grants that have ended since the last report. */
-  private final List<Holding> removed = new ArrayList<>();
+  /** The grants and the consumed units. */
+  final Tally tally = new Tally();
 
-  /** The consumed units, by pool and period. */
-  private final Map<String, Use> units = new HashMap<>();
+  private final Minimum leasesMs = new Minimum();
+  private final Minimum validitiesMs = new Minimum();
 
   Holding get(String id) {
     return byId.get(id);
@@ -47,32 +50,53 @@ final class Holdings {
 
   /** Whether the product has been told of a loss that still lasts. */
   boolean isAnyLost() {
-    return byId.values().stream().anyMatch(holding -> holding.reported() == Seat.State.LOST);
+    return reports.isAnyLost();
   }
 
   /** Takes the grants of one checkout, all or none. Throws {@code NOT_COVERED}. */
-  List<Holding> add(List<Claim.Wanted> wanted, List<Grant> grants, Issuer issuer, Moment now) {
+  List<Holding> add(Call checkout, List<Grant> grants, Issuer issuer, Moment now) {
     var added = new LinkedHashMap<String, Holding>();
-    List<Use> uses = uses();
-    for (Grant grant : grants) {
-      var claim = new Claim(Claim.Kind.GRANT, wanted.get(added.size()), grant.seats());
-      if (byId.containsKey(grant.id()) || added.containsKey(grant.id())) {
-        throw new Verdict.NotCovered(
-                Verdict.Reason.REQUEST, "This client already holds that grant.")
-            .toException(claim.wanted().feature());
+    try {
+      for (Grant grant : grants) {
+        var claim = new Claim(Claim.Kind.GRANT, checkout.wanted.get(added.size()), grant.seats());
+        if (byId.containsKey(grant.id()) || added.containsKey(grant.id())) {
+          throw new Verdict.NotCovered(
+                  Verdict.Reason.REQUEST, "This client already holds that grant.")
+              .toException(claim.wanted().feature());
+        }
+        Cover cover = Cover.of(issuer, claim, now.wallMs(), tally);
+        var holding = new Holding(grant, claim, cover, this, checkout.waitedMs(now));
+        count(holding);
+        added.put(grant.id(), holding);
       }
-      var holding = new Holding(grant, claim, Cover.of(issuer, claim, now.wallMs(), uses), lease);
-      uses.add(holding.use());
-      added.put(grant.id(), holding);
+    } catch (LicenseException notCovered) {
+      added.values().forEach(this::uncount);
+      throw notCovered;
     }
     byId.putAll(added);
     return List.copyOf(added.values());
   }
 
+  /** Checks the units of a consumption, and counts them. Throws {@code NOT_COVERED}. */
+  Use addUnits(Claim.Wanted wanted, Claim.Given units, Issuer issuer, Moment now) {
+    var claim = new Claim(Claim.Kind.CONSUMPTION, wanted, units);
+    Use use = Cover.of(issuer, claim, now.wallMs(), tally).terms().use();
+    tally.add(use);
+    return use;
+  }
+
   /** Ends a grant. Returns false if it was not held. */
   boolean remove(Holding holding, Seat.End why) {
     holding.end(why);
-    return byId.remove(holding.grant().id(), holding) && removed.add(holding);
+    if (byId.get(holding.grant().id()) != holding) {
+      return false;
+    }
+    // In this order, a full heap can't keep the end from being reported.
+    reports.ended(holding);
+    byId.remove(holding.grant().id());
+    activity.remove(holding);
+    uncount(holding);
+    return true;
   }
 
   void removeAll(Seat.End why) {
@@ -107,28 +131,13 @@ final class Holdings {
       String id = holding.grant().id();
       Grant grant = listed.get(id);
       if (grant != null && grant.seats().hasSeatsOf(holding.grant().seats())) {
+        uncount(holding);
         holding.limitLease(grant.leaseMs());
+        count(holding);
       } else {
         remove(holding, answer.ended().getOrDefault(id, new Seat.End("reclaimed", "")));
       }
     }
-  }
-
-  /** Counts consumed units, or takes them back with a sign of -1. */
-  void countUnits(Use use, int sign) {
-    long before = units.containsKey(use.pool()) ? units.get(use.pool()).amount() : 0;
-    units.put(use.pool(), new Use(use.pool(), before + sign * use.amount(), null, 0));
-  }
-
-  /** What counts against the license. */
-  List<Use> uses() {
-    var uses = new ArrayList<>(units.values());
-    for (Holding holding : byId.values()) {
-      if (holding.end() == null) {
-        uses.add(holding.use());
-      }
-    }
-    return uses;
   }
 
   /**
@@ -138,7 +147,7 @@ final class Holdings {
   List<Holding> recheck(Issuer issuer, Moment now) {
     // For a server of another triad the grants count again one by one, so that as many continue as
     // it may grant.
-    var counted = new ArrayList<Use>();
+    var counted = new Tally();
     var own = new HashSet<Holding>();
     for (Holding holding : byId.values()) {
       if (holding.license().names(issuer.key())) {
@@ -167,19 +176,11 @@ final class Holdings {
 
   /** When the first license runs out, by the wall clock. */
   double validUntilMs() {
-    double earliestMs = Double.POSITIVE_INFINITY;
-    for (Holding holding : byId.values()) {
-      earliestMs = Math.min(earliestMs, holding.terms().validUntilMs());
-    }
-    return earliestMs;
+    return validitiesMs.get();
   }
 
   double shortestLeaseMs() {
-    double shortestMs = Double.POSITIVE_INFINITY;
-    for (Holding holding : byId.values()) {
-      shortestMs = Math.min(shortestMs, holding.leaseMs());
-    }
-    return shortestMs;
+    return leasesMs.get();
   }
 
   /** The shortest lease with the extension in force. Infinite without grants. */
@@ -192,35 +193,42 @@ final class Holdings {
     return isEmpty() ? Double.POSITIVE_INFINITY : lease.startMs(now) + shortestLeaseMs();
   }
 
-  /** The {@code idle} of a heartbeat, or null. */
-  List<JsonObject> idle(double nowMs) {
-    var idle = new ArrayList<JsonObject>();
-    for (Holding holding : byId.values()) {
-      if (!Double.isNaN(holding.activeMs())) {
-        idle.add(
-            JsonObject.EMPTY
-                .with("grant", holding.grant().id())
-                .with("ms", Math.max(0, Math.round(nowMs - holding.activeMs()))));
-      }
-    }
-    return idle.isEmpty() ? null : idle;
-  }
-
   void report(Step step) {
-    removed.addAll(byId.values());
-    for (Holding holding : removed) {
-      holding.report(step);
+    reports.reportEnded(step);
+    boolean areAllHeld =
+        isEmpty()
+            || !lease.defersLoss(step, shortestLeaseMs())
+                && !step.reached(heldUntilMs(step.now()))
+                && !step.reachedWall(validUntilMs());
+    if (areAllHeld) {
+      reports.reportAllHeld(byId.values(), step);
+    } else {
+      reports.reportSomeLost(byId.values(), lease.startMs(step.now()), step);
     }
-    removed.clear();
   }
 
-  private static Verdict relicense(
-      Holding holding, License license, Moment now, List<Use> counted) {
+  private void count(Holding holding) {
+    tally.add(holding.use());
+    leasesMs.add(holding.leaseMs());
+    validitiesMs.add(holding.terms().validUntilMs());
+    reports.termsChanged();
+  }
+
+  /** Must precede each change of a grant's lease or license. */
+  private void uncount(Holding holding) {
+    tally.remove(holding.use());
+    leasesMs.remove(holding.leaseMs());
+    validitiesMs.remove(holding.terms().validUntilMs());
+  }
+
+  private Verdict relicense(Holding holding, License license, Moment now, Tally counted) {
     boolean isRenewal = license.succeeds(holding.license());
     Claim claim = isRenewal ? holding.claim().renewal(holding.terms().takes()) : holding.claim();
     Verdict verdict = Coverage.check(license.entitlements(), claim, now.wallMs(), counted);
     if (verdict instanceof Verdict.Covered terms) {
+      uncount(holding);
       holding.cover(new Cover(license, terms), isRenewal);
+      count(holding);
     }
     return verdict;
   }

@@ -118,7 +118,7 @@ final class LicenseGate {
       issuer = dialer.trust().issuer(issuer.key(), fetch.issuer().license().hash());
       fetch.drop();
       if (session.isBound()) {
-        session.calls.recheck(issuer, step.now());
+        session.calls.releases.recheck(issuer, step.now());
       }
     } else if (fetch.failure() == null) {
       return;
@@ -134,7 +134,7 @@ final class LicenseGate {
     for (Holding holding : session.calls.holdings.all()) {
       if (holding.terms().validUntilMs() <= fetchedMs) {
         holding.end(new Seat.End("expired", "By this machine's clock the license has expired."));
-        session.calls.release(holding);
+        session.calls.releases.giveBack(holding);
       }
     }
   }

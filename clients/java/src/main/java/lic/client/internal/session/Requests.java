@@ -1,8 +1,8 @@
 package lic.client.internal.session;
 
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.time.Moment;
 
@@ -75,7 +75,7 @@ final class Requests {
   }
 
   /** The first call that may be sent behind the unanswered requests, or null. */
-  Call nextOf(Deque<Call> unsent) {
+  Call nextOf(Set<Call> unsent) {
     // The first request of a session goes alone, because its answer has the epoch.
     boolean isOpening = !isUnused() && awaitedSeq() == 1;
     if (isOpening || unanswered.size() >= IN_FLIGHT_MAX) {
@@ -85,7 +85,7 @@ final class Requests {
       if (call.type == Call.Type.GOODBYE) {
         // The client stops after it, and could not repeat a request that no number puts before it.
         boolean areAllNumbered = unanswered.stream().allMatch(request -> request.seq > 0);
-        return call == unsent.peek() && areAllNumbered ? call : null;
+        return call == unsent.iterator().next() && areAllNumbered ? call : null;
       }
       if (!couldOvertake(call)) {
         return call.type.isNumbered() && nextSeq - awaitedSeq() >= IN_FLIGHT_MAX ? null : call;

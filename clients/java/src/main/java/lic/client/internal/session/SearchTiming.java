@@ -29,11 +29,13 @@ final class SearchTiming {
 
   private final Session session;
   private final Holdings holdings;
+  private final LeaderWatch watch;
   private final Random random;
   private Crowd crowd = Crowd.NONE;
   private double fromMs = Double.POSITIVE_INFINITY;
 
-  SearchTiming(Session session, Random random) {
+  SearchTiming(Session session, LeaderWatch watch, Random random) {
+    this.watch = watch;
     this.session = session;
     holdings = session.calls.holdings;
     this.random = random;
@@ -77,7 +79,7 @@ final class SearchTiming {
    */
   Servers.Pace pace(Moment now) {
     double returnOverMs = isUnconfirmed(now) ? 0 : crowd.returnOverMs();
-    if (session.calls.isAwaited()) {
+    if (session.calls.isAwaited() || watch.isInGrace()) {
       return new Servers.Pace(
           Math.max(STAGGER_MS_MIN, returnOverMs / 100),
           Math.max(HANDSHAKE_WAIT_MS_MIN, returnOverMs / 10),
@@ -109,7 +111,7 @@ final class SearchTiming {
   /** Whether the client only holds seats, and has at least half of their lease left. */
   private boolean canWait(Step step) {
     boolean hasCalls = session.calls.isAwaited() || session.hasPendingCalls();
-    if (hasCalls || isUnconfirmed(step.now())) {
+    if (hasCalls || watch.isStarted() || isUnconfirmed(step.now())) {
       return false;
     }
     return !step.reached(holdings.heldUntilMs(step.now()) - holdings.extendedLeaseMs() / 2);

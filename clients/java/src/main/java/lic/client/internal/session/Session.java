@@ -22,14 +22,9 @@ import lic.client.internal.wire.ServerMessage;
  * session, it restarts under a new id.
  */
 final class Session {
-  private static final int EARLY_NOTICES_MAX = 1024;
-
   /** The answers that extend no lease. */
   private static final Set<String> UNCONFIRMING =
       Set.of("denied", "returned", "presented", "statusAnswer");
-
-  /** A notice that may have overtaken the answer to a request with an id up to {@code lastId}. */
-  private record EarlyNotice(ServerMessage message, long lastId) {}
 
   final Calls calls = new Calls();
   final Heartbeats heartbeats;
@@ -38,7 +33,7 @@ final class Session {
   private final Random random;
   private final Requests requests = new Requests();
   private final RepeatPause pause = new RepeatPause();
-  private final List<EarlyNotice> earlyNotices = new ArrayList<>();
+  private final EarlyNotices earlyNotices = new EarlyNotices();
 
   private Body.Welcome server;
   private String id;
@@ -146,15 +141,15 @@ final class Session {
     return isStale;
   }
 
-  /** The messages that are due. */
-  List<JsonObject> outgoing(Step step) {
+  /** The messages that are due, for a server that has said this of itself. */
+  List<JsonObject> outgoing(Step step, Body.Control control) {
     var messages = new ArrayList<JsonObject>();
     if (!needsServer()) {
       refusedSinceMs = Double.POSITIVE_INFINITY;
       return messages;
     }
     if (pause.isOver(step)) {
-      for (Pending request : needsResume() ? dueResume(step.now()) : dueRequests(step.now())) {
+      for (Pending request : needsResume() ? dueResume(step.now()) : dueRequests(step, control)) {
         messages.add(nextCopy(request, step.now()));
       }
     }
@@ -171,7 +166,7 @@ final class Session {
       if (heartbeats.awaits(answer.number())) {
         Moment beat = heartbeats.sent();
         heartbeats.answered(answer, now);
-        calls.end(answer.ending());
+        calls.releases.end(answer.ending());
         confirm(message, beat);
       }
     } else if (message.body() instanceof Body.HeartbeatRefused refusal) {
@@ -198,10 +193,8 @@ final class Session {
     if (isBound || !message.isGranting()) {
       calls.notice(message, issuer, now);
     }
-    Pending oldest = oldestInFlight();
-    earlyNotices.add(new EarlyNotice(message, lastId));
-    earlyNotices.removeIf(notice -> oldest == null || notice.lastId < oldest.id);
-    if (earlyNotices.size() > EARLY_NOTICES_MAX) {
+    earlyNotices.add(message, lastId, oldestInFlight());
+    if (earlyNotices.areTooMany()) {
       // A resume says all that they do.
       unbind();
     }
@@ -228,11 +221,17 @@ final class Session {
     return resume.sent == null ? List.of(resume) : List.of();
   }
 
-  private List<Pending> dueRequests(Moment now) {
+  private List<Pending> dueRequests(Step step, Body.Control control) {
     Call call = requests.nextOf(calls.unsent);
     while (call != null) {
       calls.unsent.remove(call);
-      begin(call, now);
+      if (control.hasHolderFields()) {
+        begin(call, call.fields.with(call.holder().toJson()), step.now());
+      } else if (call.holder().hasNames()) {
+        calls.failIfAwaited(call, CallErrors.upgradeRequired());
+      } else {
+        begin(call, call.fields, step.now());
+      }
       call = requests.nextOf(calls.unsent);
     }
     return requests.due();
@@ -253,12 +252,12 @@ final class Session {
     return request.fields.with(head);
   }
 
-  private void begin(Call call, Moment now) {
+  private void begin(Call call, JsonObject body, Moment now) {
     if (epoch == 0 && call.type.givesBack()) {
       calls.finish(call, new Body.Empty());
       return;
     }
-    JsonObject fields = call.fields;
+    JsonObject fields = body;
     if (call.type.takes() && requests.isUnused()) {
       id = Encodings.randomId(random, 16);
       secret = Encodings.randomId(random, 32);
@@ -267,7 +266,7 @@ final class Session {
     if (call.waitMs > 0) {
       fields = fields.with("waitMs", Math.max(1, Math.round(call.waitEndMs() - now.monotonicMs())));
     }
-    call.wasSent = true;
+    calls.sent(call);
     requests.add(call, fields, now.monotonicMs());
   }
 
@@ -279,11 +278,7 @@ final class Session {
       return;
     }
     accept(request, answer, issuer, now);
-    for (EarlyNotice notice : earlyNotices) {
-      if (notice.lastId >= request.id) {
-        calls.notice(notice.message, issuer, now);
-      }
-    }
+    earlyNotices.replayAfter(request, notice -> calls.notice(notice, issuer, now));
     // Last, so that no other thread sees a new lease on a grant that has ended.
     confirm(answer, request.sent);
     if (answer.epoch() == 0) {

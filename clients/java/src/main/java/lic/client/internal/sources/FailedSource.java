@@ -38,6 +38,11 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
   }
 
   @Override
+  public void connect() {
+    throw error;
+  }
+
+  @Override
   public List<LicensedFeature> features() {
     throw error;
   }

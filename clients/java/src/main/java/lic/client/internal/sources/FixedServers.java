@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import lic.client.Health;
 import lic.client.LicenseException;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.Options;
@@ -19,7 +20,7 @@ final class FixedServers extends ServerSource {
   private final Threads threads;
   private volatile List<Address> addresses;
   private volatile ProxyFallbackDialer dialer;
-  private Engine engine;
+  private volatile Engine engine;
   private boolean isClosed;
 
   /**
@@ -44,6 +45,25 @@ final class FixedServers extends ServerSource {
     Call call = calls.get();
     Engine started = engine();
     return new Answer(started, call, started.ask(call, onQueued));
+  }
+
+  @Override
+  FixedServers watch() {
+    engine().watch();
+    return this;
+  }
+
+  @Override
+  void requireNoOutage() {
+    LicenseException error = health().error().orElse(null);
+    if (error != null) {
+      throw error;
+    }
+  }
+
+  /** After {@link #watch}. It takes no lock, and its error is not {@link #explained}. */
+  Health health() {
+    return engine.health();
   }
 
   @Override

@@ -44,18 +44,25 @@ final class HostedVisit extends ServerSource {
     try {
       return source.ask(servers.engine(), call, onQueued);
     } catch (LicenseException cause) {
-      if (!cause.code().equals("NO_SERVER")) {
-        throw servers.explained(cause);
-      }
-      miss = new Miss(record, servers.dialer(), call.wasSent(), servers.explained(cause));
-      if (mayRefresh) {
-        source.refreshAfterMiss();
-      }
-      // A final refusal may be outdated, so it counts only once the refresh has ended.
-      throw source
-          .verdict()
-          .filter(verdict -> !Attempt.isFinalRefusal(verdict))
-          .orElseGet(this::outageError);
+      throw failureAt(servers, record, call.wasSent(), cause);
+    }
+  }
+
+  @Override
+  FixedServers watch() {
+    miss = null;
+    awaitRecord();
+    return source.servers().watch();
+  }
+
+  @Override
+  void requireNoOutage() {
+    HostedRecord record = source.record();
+    FixedServers servers = source.servers();
+    try {
+      servers.requireNoOutage();
+    } catch (LicenseException cause) {
+      throw failureAt(servers, record, false, cause);
     }
   }
 
@@ -93,6 +100,23 @@ final class HostedVisit extends ServerSource {
       return Optional.empty();
     }
     return source.verdict().or(() -> Optional.of(outageError()));
+  }
+
+  /** Takes note of a miss, and returns the error for the product. */
+  private LicenseException failureAt(
+      FixedServers servers, HostedRecord record, boolean wasSent, LicenseException cause) {
+    if (!cause.code().equals("NO_SERVER")) {
+      return servers.explained(cause);
+    }
+    miss = new Miss(record, servers.dialer(), wasSent, servers.explained(cause));
+    if (mayRefresh) {
+      source.refreshAfterMiss();
+    }
+    // A final refusal may be outdated, so it counts only once the refresh has ended.
+    return source
+        .verdict()
+        .filter(verdict -> !Attempt.isFinalRefusal(verdict))
+        .orElseGet(this::outageError);
   }
 
   private LicenseException outageError() {

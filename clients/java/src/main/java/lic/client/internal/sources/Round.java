@@ -35,6 +35,11 @@ abstract class Round<T> {
     return !results.isEmpty();
   }
 
+  /** Whether servers with a recent outage would delay the call. */
+  boolean waitsForServers() {
+    return true;
+  }
+
   /** Is told of each failure, and may throw to end the call. */
   void failed(FailedSource failure) {}
 
@@ -126,7 +131,8 @@ abstract class Round<T> {
     if (isDone() || failures.containsKey(source)) {
       return;
     }
-    FailedSource outage = source instanceof ServerSource servers ? servers.outage() : null;
+    FailedSource outage =
+        waitsForServers() && source instanceof ServerSource servers ? servers.outage() : null;
     if (outage == null) {
       attempt(source);
     } else {

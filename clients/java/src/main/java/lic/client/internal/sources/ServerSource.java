@@ -56,6 +56,12 @@ abstract class ServerSource implements SeatSource {
   /** Makes a call. It takes another from {@code calls} only if no server has got the first. */
   abstract Answer ask(Supplier<Call> calls, IntConsumer onQueued);
 
+  /** Makes the client watch the servers of this source, and returns them. */
+  abstract FixedServers watch();
+
+  /** After {@link #watch}: throws what a call would get if the servers are unavailable. */
+  abstract void requireNoOutage();
+
   @Override
   public Source name() {
     return new Source(Source.Kind.SERVER);
@@ -71,6 +77,11 @@ abstract class ServerSource implements SeatSource {
         };
     Answer answer = ask(calls, order.onQueued());
     return answer.done.holdings().stream().map(answer.engine::seatOf).toList();
+  }
+
+  @Override
+  public void connect() {
+    ask(() -> Call.connect(options.controlWaitMs()), null);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package lic.client.internal.sources;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -9,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import lic.client.Health;
 import lic.client.LicenseException;
 import lic.client.LicensedFeature;
 import lic.client.Seat;
@@ -29,12 +31,19 @@ import lic.client.internal.wire.Body;
  * Makes a client's calls at its sources (docs/reference/local-licenses.md). Any thread may call it.
  */
 public final class Sources {
+  /** Whether a search may make requests to the vendor's service. */
+  enum Vendor {
+    MAY_BE_ASKED,
+    NOT_ASKED
+  }
+
   private static final double POLL_MS = 500;
 
   private final Options options;
   private final Clocks clocks;
   private final SourceList list;
   private final OpenBorrows borrows;
+  private final SourceWatch watch;
   private final Log log;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -47,6 +56,7 @@ public final class Sources {
     this.clocks = clocks;
     list = new SourceList(options, clocks, threads);
     borrows = new OpenBorrows(options.vendor(), options.host(), clocks, threads);
+    watch = new SourceWatch(this, threads);
     log = options.log();
     refresher =
         options.activation() == null
@@ -59,6 +69,16 @@ public final class Sources {
     return refresher.activations;
   }
 
+  /** Starts to watch the sources. Neither blocks nor throws. */
+  public Health health() {
+    return closed.getCount() == 0 ? new Health(Health.State.CLOSED) : watch.health();
+  }
+
+  /** Waits for the first source that could decide a checkout, and starts to watch them all. */
+  public void connect() {
+    watch.connect();
+  }
+
   /**
    * Takes all seats from the first source that has them. Local licenses have no queue, so a
    * checkout that waits for them polls.
@@ -66,14 +86,14 @@ public final class Sources {
   public List<LicensedSeat> checkout(SeatSource.Order order) {
     Set<String> refreshed = refreshIfDue();
     double untilMs = clocks.now().monotonicMs() + order.waitMs();
+    double queuedMs = Double.POSITIVE_INFINITY;
     for (boolean isFirst = true; ; isFirst = false) {
       Checkout round = isFirst ? firstRound(order, untilMs, refreshed) : laterRound(order);
       if (round.isDone()) {
-        if (log.isOn()) {
-          round.results.get(0).forEach(this::logChanges);
-        }
-        return round.results.get(0);
+        round.results.get(0).forEach(this::logChanges);
+        return withWait(round.results.get(0), queuedMs);
       }
+      queuedMs = Math.min(queuedMs, clocks.now().monotonicMs());
       LicenseException error = errorOf(round);
       double leftMs = untilMs - clocks.now().monotonicMs();
       if (order.waitMs() == 0 || !round.isLocalFull || error.code().equals("WAIT_OVER")) {
@@ -91,19 +111,8 @@ public final class Sources {
 
   /** The features of all sources that answer. The trial adds only those that no other one lists. */
   public List<LicensedFeature> features() {
-    refreshIfDue();
-    List<ActivationRecord> spent = spent();
-    var round = new Features();
-    round.run(list.scan(), true);
-    round.awaitHosted(clocks);
-    if (revive(spent, round)) {
-      round = new Features();
-      round.run(list.scan(), false);
-    }
-    if (round.results.isEmpty()) {
-      throw errorOf(round);
-    }
-    List<LicensedFeature> all = round.results.stream().flatMap(List::stream).toList();
+    List<LicensedFeature> all =
+        search(Features::new, Vendor.MAY_BE_ASKED).stream().flatMap(List::stream).toList();
     Predicate<LicensedFeature> isPaid = one -> one.source().kind() != Source.Kind.TRIAL;
     Set<String> paid =
         all.stream().filter(isPaid).map(LicensedFeature::feature).collect(Collectors.toSet());
@@ -172,6 +181,35 @@ public final class Sources {
     waits.addAll(list.beginClose());
     waits.addAll(borrows.beginClose());
     waits.forEach(Runnable::run);
+  }
+
+  /** Takes a call that needs no seat through the sources. Throws if none serves it. */
+  <T> List<T> search(Supplier<Round<T>> rounds, Vendor vendor) {
+    boolean mayAsk = vendor == Vendor.MAY_BE_ASKED;
+    if (mayAsk) {
+      refreshIfDue();
+    }
+    List<ActivationRecord> spent = spent();
+    Round<T> round = rounds.get();
+    round.run(list.scan(), mayAsk);
+    round.awaitHosted(clocks);
+    if (mayAsk && revive(spent, round)) {
+      round = rounds.get();
+      round.run(list.scan(), false);
+    }
+    if (round.results.isEmpty()) {
+      throw errorOf(round);
+    }
+    return round.results;
+  }
+
+  /** An interrupt only shortens the pause. */
+  boolean isOpenAfter(double ms) {
+    try {
+      return !closed.await((long) ms, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException ignored) {
+      return closed.getCount() > 0;
+    }
   }
 
   List<ActivationRecord> spent() {
@@ -268,7 +306,19 @@ public final class Sources {
     }
   }
 
+  /** {@code queuedMs} is when the checkout began to poll; infinite if it has not. */
+  private List<LicensedSeat> withWait(List<LicensedSeat> seats, double queuedMs) {
+    if (Double.isFinite(queuedMs)) {
+      long waitedMs = (long) Math.ceil(clocks.now().monotonicMs() - queuedMs);
+      seats.forEach(seat -> seat.setWaited(Duration.ofMillis(waitedMs)));
+    }
+    return seats;
+  }
+
   private void logChanges(LicensedSeat seat) {
+    if (!log.isOn()) {
+      return;
+    }
     log.write(
         "checkout", "feature", seat.feature(), "count", seat.count(), "source", seat.source());
     seat.watch(

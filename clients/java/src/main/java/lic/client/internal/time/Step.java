@@ -15,6 +15,11 @@ public final class Step {
     this.blocked = blocked;
   }
 
+  /** The same pass, which collects deadlines of its own. */
+  public Step apart() {
+    return new Step(now, blocked);
+  }
+
   /** The moment of this pass. */
   public Moment now() {
     return now;

@@ -12,6 +12,7 @@ public sealed interface Body {
   /** {@code json} is the whole message, as it was signed. */
   record Welcome(
       JsonObject json,
+      String serverName,
       double repeatAfterMs,
       double leaseMs,
       Crowd crowd,
@@ -20,8 +21,20 @@ public sealed interface Body {
       List<String> addresses)
       implements Body {}
 
-  /** A server's state, and the addresses of the leader if it knows one. */
-  record Control(String state, long term, List<String> leader, boolean relays, boolean avoid)
+  /**
+   * A server's state, and the addresses of the leader if it knows one.
+   *
+   * @param leaderName null if it knows none
+   * @param hasHolderFields whether the servers honor a request's user, project and label
+   */
+  record Control(
+      String state,
+      long term,
+      List<String> leader,
+      String leaderName,
+      boolean relays,
+      boolean avoid,
+      boolean hasHolderFields)
       implements Body {
     /** Whether the server is the leader. */
     public boolean isLeader() {

@@ -125,6 +125,7 @@ public record ServerMessage(
     JsonObject settings = json.object("settings");
     return new Body.Welcome(
         json,
+        json.object("server").text("name", ""),
         duration(settings, "repeatAfterMs"),
         duration(settings, "leaseMs"),
         Crowd.read(settings),
@@ -134,10 +135,15 @@ public record ServerMessage(
   }
 
   private static Body.Control control(JsonObject json) {
-    List<String> leader =
-        json.has("control") ? json.object("control").textsIfAny("addresses") : List.of();
+    JsonObject leader = json.has("control") ? json.object("control") : JsonObject.EMPTY;
     return new Body.Control(
-        json.text("state"), json.whole("term"), leader, json.flag("relays"), json.flag("avoid"));
+        json.text("state"),
+        json.whole("term"),
+        leader.textsIfAny("addresses"),
+        leader.text("name", null),
+        json.flag("relays"),
+        json.flag("avoid"),
+        json.flag("holderFields"));
   }
 
   private static Body granted(JsonObject json) {

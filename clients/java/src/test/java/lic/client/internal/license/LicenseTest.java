@@ -57,21 +57,22 @@ class LicenseTest {
         "packages/core/vectors/coverage.json",
         one -> {
           var held = new HashMap<Long, Use>();
+          var tally = new Tally();
           long at = 0;
           for (JsonObject step : one.objects("steps")) {
             if (step.has("release")) {
-              held.remove(step.whole("release"));
+              tally.remove(held.remove(step.whole("release")));
             } else {
               JsonObject inForce = step.has("licenses") ? step : one;
               var licensed = new Entitlements(inForce.objects("licenses"));
               Claim claim = claimOf(step.object("claim"));
               Verdict verdict =
-                  Coverage.check(
-                      licensed, claim, Dates.startMs(one.text("now")), List.copyOf(held.values()));
+                  Coverage.check(licensed, claim, Dates.startMs(one.text("now")), tally);
               assertMatches(step.object("expect"), verdict);
               if (verdict instanceof Verdict.Covered covered
                   && claim.kind() != Claim.Kind.RENEWAL) {
                 held.put(at, covered.use());
+                tally.add(covered.use());
               }
             }
             at++;
@@ -145,7 +146,8 @@ class LicenseTest {
               request.text("display", null),
               request.text("shareKey", null),
               count,
-              (int) request.number("countMin", count));
+              (int) request.number("countMin", count),
+              new Holder(request.text("user", null), null, null));
     }
     return new Claim(
         Claim.Kind.valueOf(claim.text("kind").toUpperCase(Locale.ROOT)),

@@ -19,6 +19,16 @@ class AtServersTest {
   private static SeatSource serversThat(Supplier<Body> answer) {
     return new ServerSource(null, new ServerSource.Outage(new VirtualClocks(0))) {
       @Override
+      FixedServers watch() {
+        throw new AssertionError("watched");
+      }
+
+      @Override
+      void requireNoOutage() {
+        throw new AssertionError("watched");
+      }
+
+      @Override
       Answer ask(Supplier<Call> calls, IntConsumer onQueued) {
         Call call = calls.get();
         return new Answer(null, call, new Call.Done(answer.get(), List.of()));
