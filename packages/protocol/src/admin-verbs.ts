@@ -14,6 +14,7 @@ import * as facts from './verb-facts.ts';
 
 const drainedName = nameSchema.describe('a server name or rank; required if there are several servers');
 const policyText = z.string().max(protocolLimits.policyCharsMax).describe('the policy file');
+const via = nameSchema.optional().describe('the account of a service that asks for `user`');
 const reason = z.string().min(1).max(256).describe('sent to the clients');
 const licenseTexts = z.string().max(protocolLimits.reloadBytesMax);
 const licenseChange = {
@@ -123,6 +124,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         address: nameSchema.optional(),
         project: nameSchema.optional(),
         product: nameSchema.optional(),
+        via,
       },
       result: () =>
         z.object({
@@ -193,6 +195,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         project: nameSchema.optional(),
         product: nameSchema.optional(),
         address: nameSchema.optional().describe("the client's address"),
+        via,
       },
       result: () =>
         z.discriminatedUnion('granted', [

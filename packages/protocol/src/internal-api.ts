@@ -10,6 +10,7 @@ export { describeRollback } from './api/rollback.ts';
 export {
   callerSchema,
   type DenialPage,
+  denialPageSchema,
   type GrantPage,
   type GroupPage,
   grantPageSchema,

@@ -11,7 +11,7 @@ const isRequired = () => z.boolean().describe('the license key cannot check out 
 export const userVerbs = () =>
   [
     verb('userKeys', {
-      help: 'The users and jobs that have a personal key',
+      help: 'The users, jobs and services that have a personal key',
       role: 'viewer',
       fields: {
         names: batchOf(nameSchema).optional().describe('only these names, matched as in a policy'),
@@ -21,7 +21,8 @@ export const userVerbs = () =>
           users: z.array(
             z.object({
               name: z.string(),
-              isJob: z.boolean(),
+              isJob: z.boolean().describe('also true for a service'),
+              isService: z.literal(true).optional(),
               until: facts.instant().optional(),
               hasExpired: z.boolean(),
               seats: z.number().describe('in use under this name'),
@@ -31,13 +32,17 @@ export const userVerbs = () =>
         }),
     }),
     verb('userAdd', {
-      help: 'Issues personal keys to users or jobs that have none. Safe to retry with the same keys',
+      help: 'Issues personal keys to users, jobs or services that have none. Safe to retry with the same keys',
       role: 'admin',
       fields: {
         users: batchOf(z.strictObject({ name: nameSchema, key: publicKey() })).describe(
           'each entry has a `name` and a `key`, which is the public key of a new secret',
         ),
         isJob: z.boolean().optional().describe('the keys are for jobs; by default a name keeps its type'),
+        isService: z
+          .boolean()
+          .optional()
+          .describe('the keys are for services, which may name other users; by default a name keeps its type'),
         forMs: z
           .int()
           .min(1)

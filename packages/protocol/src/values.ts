@@ -194,6 +194,13 @@ export const controlChangeSchema = z.object({
   from: z.string().optional(),
 });
 
+/** What a request has said about its holder, besides the user. Like names, these fields are not public. */
+export const holderDetails = {
+  project: z.string().optional().describe('the project of the request, or else of its client'),
+  via: z.string().optional().describe('the account of the service that asked for `user`'),
+  label: z.string().optional().describe("the request's free text, such as a trace id"),
+};
+
 /** The output of `lic status --json` (docs/reference/administration-requests.md, Every field of a report). */
 export const statusReportSchema = z.object({
   /** Whether the servers have a quorum, and so can grant seats. */
@@ -354,6 +361,7 @@ export const statusReportSchema = z.object({
       count: z.int(),
       user: z.string(),
       host: z.string(),
+      ...holderDetails,
       since: z.string(),
       state: z.enum(['active', 'lingering', 'ending', 'borrowed']),
       /**

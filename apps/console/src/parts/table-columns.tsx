@@ -13,6 +13,8 @@ export interface Column<Row> {
   readonly hint?: string;
   /** A CSS width. If all columns have one, they stay in place whatever rows scroll into view, and cut long texts. */
   readonly width?: string;
+  /** If set, the column is shown only while a loaded row needs it. */
+  readonly isNeededBy?: (row: Row) => boolean;
   /** Makes the column of a `Table` sortable. A `number` column starts with its largest value. */
   readonly sortBy?: (row: Row) => SortValue;
   /** The column's name in the URL, by default its title in lower case. It makes the column of a `ServerTable` sortable. */

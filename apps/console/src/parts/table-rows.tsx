@@ -38,7 +38,8 @@ interface TableRowsProps<Row> extends TableLook<Row> {
 
 /** A long table scrolls below a fixed header. On narrow screens a row of more than three columns becomes a block. */
 export function TableRows<Row>(props: TableRowsProps<Row>) {
-  const { label, columns, keyOf, empty, limit, sorting, rows, offset, total, filter, onRange } = props;
+  const { label, keyOf, empty, limit, sorting, rows, offset, total, filter, onRange } = props;
+  const columns = props.columns.filter(({ isNeededBy }) => isNeededBy === undefined || rows.some(isNeededBy));
   const [scroller, setScroller] = useState<HTMLElement | null>(null);
   const isLong = total > wholeRowsMax;
   const virtual = useVirtualRows(scroller, isLong ? total : 0);

@@ -4,7 +4,7 @@ import { type DirectoryLookup, UserGroups } from './user-groups.ts';
 
 const nobody: Asker = { user: '', host: '', project: '', product: '', display: '', address: '' };
 
-/** What a policy says about the users of a usage record, which names only user and host. */
+/** What a policy says about the users of a usage record, which names no product, display or address. */
 export class PolicyLookup {
   readonly #document: PolicyDocument;
   readonly #groups: UserGroups;
@@ -36,9 +36,13 @@ export class PolicyLookup {
   }
 
   /** The rule behind a denial with this code. Undefined if no rule fits, or if several limits or reservations do. */
-  ruleBehind(code: string, feature: string, who: Pick<Asker, 'user' | 'host'>): PolicyRule | undefined {
+  ruleBehind(
+    code: string,
+    feature: string,
+    who: Pick<Asker, 'user' | 'host' | 'via'> & { readonly project?: string | undefined },
+  ): PolicyRule | undefined {
     this.#index ??= new PolicyIndex(this.#document, this.#groups);
-    const asker = { ...nobody, user: who.user, host: who.host };
+    const asker = { ...nobody, user: who.user, host: who.host, project: who.project ?? '', via: who.via };
     const { excludedBy, notIncludedBy, max, reserve } = this.#index.evaluate(feature, asker);
     const { own, star } = this.#index.of(feature);
     const isForOthers = (rule: PolicyRule) => !reserve.some(({ counted }) => counted.rule === rule);

@@ -87,8 +87,9 @@ const wordings: Readonly<Record<string, Wording>> = {
   },
   userAdd: {
     forms: ['issued', 'issue'],
-    object: ({ isJob, replace }, fields) => {
+    object: ({ isJob, isService, replace }, fields) => {
       const key = replace === 'true' ? 'new personal key' : 'personal key';
+      if (isService === 'true') return `${keysFor(fields, key)} to ${listed('service', fields, 'names')}`;
       const owner = isJob === 'true' ? 'job' : 'user';
       return `${keysFor(fields, key)} to ${listed(owner, fields, 'names')}`;
     },

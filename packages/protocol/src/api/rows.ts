@@ -1,6 +1,6 @@
 import { adminRoles } from '@lic/core/internal';
 import * as z from 'zod';
-import { denialSchema, statusReportSchema } from '../values.ts';
+import { denialSchema, holderDetails, statusReportSchema } from '../values.ts';
 import { userGroup } from '../verb-facts.ts';
 
 // Results of the queries. Times are in ISO 8601, UTC.
@@ -118,6 +118,7 @@ export const queuePageSchema = pageOf(
     count: z.int(),
     user: z.string(),
     host: z.string(),
+    ...holderDetails,
     groups,
     position: z.int().describe('from 1'),
     until: z.string().describe('when the checkout stops waiting'),
@@ -132,6 +133,7 @@ export const denialPageSchema = pageOf(
     count: z.int(),
     user: z.string(),
     host: z.string(),
+    ...holderDetails,
     groups,
     code: z.string(),
     advice: z.string().describe('what would have helped'),

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { holderDetails } from '../values.ts';
 import { adviceSchema, costsSchema, sizingSchema } from './renewal.ts';
 
 const seatMs = z.number().describe('the time in use, summed over all seats');
@@ -287,7 +288,7 @@ const userEventSchema = z.object({
   version: z.string().optional(),
   count: z.int(),
   host: z.string(),
-  project: z.string().optional(),
+  ...holderDetails,
   outcome: z.string().optional().describe('why a grant or borrow ended; for a wait `granted`, or why it ended'),
   code: z.string().optional().describe('the denial code; this field and the following ones are set only for denials'),
   times: z.int().optional().describe('equal denials'),
@@ -295,7 +296,7 @@ const userEventSchema = z.object({
   rule: z
     .object({ line: z.int(), text: z.string() })
     .optional()
-    .describe('the policy rule that applied at the time, if user and host are enough to identify it'),
+    .describe('the policy rule that applied at the time, if the record is enough to identify it'),
 });
 
 /** The result of `userHistory`. */

@@ -1,5 +1,5 @@
 import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
-import { personalKeysVersion } from '@lic/core/internal';
+import { holderFieldsVersion, personalKeysVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
@@ -29,9 +29,11 @@ async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>):
   const found = names === undefined ? keys.personalKeys() : keysOfNames(keys, names);
   const holdings = keys.holdingsOfUsers(found.map(({ name }) => name));
   const nowMs = context.clock.stampMs();
-  const users = found.map(({ name, isJob, untilMs }) => ({
+  const users = found.map(({ name, isJob, isService, untilMs }) => ({
     name,
-    isJob,
+    // No list of staff has a service.
+    isJob: isJob || isService === true,
+    ...(isService && { isService }),
     ...expiryOf(untilMs),
     hasExpired: untilMs !== undefined && untilMs <= nowMs,
     seats: holdings.get(name)!.seats,
@@ -47,7 +49,9 @@ async function userAdd(
   issuer: Issuer,
 ): Promise<OutcomeOf<'userAdd'>> {
   const keys = personalKeysIn(context);
-  const { users, isJob, forMs, replace, dryRun } = request;
+  const { users, isJob, isService, forMs, replace, dryRun } = request;
+  if (isService === true) requireVersion(context.ledger, holderFieldsVersion, 'Keys for services');
+  const knowsServices = context.ledger.summary().ledgerVersion >= holderFieldsVersion;
   for (const { name } of users) checkName(name);
   const untilMs = forMs === undefined ? undefined : Math.round(context.clock.stampMs()) + forMs;
   // The check values come first, because a failure after the commit would pass for a refusal.
@@ -63,6 +67,7 @@ async function userAdd(
       kind: 'userAdd',
       users,
       ...(isJob !== undefined && { isJob }),
+      ...(knowsServices && isService !== undefined && { isService }),
       ...(untilMs !== undefined && { untilMs }),
       ...(replace !== undefined && { replace }),
     });
@@ -129,13 +134,17 @@ async function userRequire(
 /** Throws before the ledger version of personal keys. */
 function personalKeysIn({ ledger }: VerbContext): PersonalKeyViews {
   if (!hasKeyViews(ledger)) throw noPersonalKeys();
+  requireVersion(ledger, personalKeysVersion, 'Personal keys');
+  return ledger;
+}
+
+function requireVersion(ledger: Pick<Ledger, 'summary'>, version: number, what: string): void {
   const { ledgerVersion } = ledger.summary();
-  if (ledgerVersion < personalKeysVersion)
+  if (ledgerVersion < version)
     throw new LicError(
       'LEDGER_VERSION',
-      `Personal keys require ledger version ${personalKeysVersion}, but version ${ledgerVersion} is active. Try again once your vendor has upgraded all hosting processes.`,
+      `${what} require ledger version ${version}, but version ${ledgerVersion} is active. Try again once your vendor has upgraded all hosting processes.`,
     );
-  return ledger;
 }
 
 function hasKeyViews<One extends Pick<Ledger, 'personalKeys'>>(ledger: One): ledger is One & PersonalKeyViews {

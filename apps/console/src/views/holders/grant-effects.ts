@@ -15,13 +15,17 @@ const seatsOf = (grant: Grant): number => (grant.takes ?? grant).count;
 
 /** What revoking a grant does. */
 export function revocationText(grant: Grant, pool: Pool | undefined): string {
-  const { feature, user, host, booked, fromBooking } = grant;
-  const ending =
-    booked === undefined
-      ? `The application that ${user} is running on ${host} will be told to stop using ${feature}.`
-      : `The booking of ${feature} by ${user} on ${host} will be told to stop. Checkouts that were drawn from it continue.`;
   const seats = seatSentences(grant, pool, 'when it stops, or shortly after its lease expires');
-  return [ending, ...seats, ...(fromBooking ? ['Freed seats do not return to their booking.'] : [])].join(' ');
+  const unbooked = grant.fromBooking ? ['Freed seats do not return to their booking.'] : [];
+  return [endingSentence(grant), ...seats, ...unbooked].join(' ');
+}
+
+function endingSentence({ feature, user, host, via, booked }: Grant): string {
+  if (booked !== undefined)
+    return `The booking of ${feature} by ${user} on ${host} will be told to stop. Checkouts that were drawn from it continue.`;
+  return via === undefined
+    ? `The application that ${user} is running on ${host} will be told to stop using ${feature}.`
+    : `The service ${via} on ${host} will be told to stop this use of ${feature} for ${user}.`;
 }
 
 /** What returning a borrow does. `timeMs` is license time. */

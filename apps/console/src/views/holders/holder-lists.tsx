@@ -134,7 +134,9 @@ function List({ name, query, only, empty }: ListProps) {
           label="Denials"
           path="denials"
           columns={denialColumns('all')}
-          keyOf={({ user, host, feature, count, code, at }) => JSON.stringify([user, host, feature, count, code, at])}
+          keyOf={({ user, host, project, via, feature, count, code, at }) =>
+            JSON.stringify([user, host, project, via, feature, count, code, at])
+          }
           initialSort="-at"
         />
       );

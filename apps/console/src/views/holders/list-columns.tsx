@@ -1,3 +1,4 @@
+import type { HolderView } from '@lic/core';
 import { plain } from '@lic/interfaces/internal';
 import { connection, hasRole } from '../../page/connection.ts';
 import { ActionButton } from '../../parts/confirmation.tsx';
@@ -12,7 +13,7 @@ import { GrantState } from './grant-state.tsx';
 /** On the page of a user, the columns that would say the same in each row are left out. */
 type Scope = 'all' | 'user';
 
-type Request = Pick<RowOf<'queue'>, 'user' | 'host' | 'groups' | 'feature' | 'version' | 'count'>;
+type Request = Pick<RowOf<'queue'>, keyof HolderView | 'groups' | 'feature' | 'version' | 'count'>;
 
 const user: Column<Request> = { title: 'User', width: '17%', cell: (row) => <User user={row.user} /> };
 const host: Column<Request> = {
@@ -41,10 +42,23 @@ const seats: Column<Request> = {
   cell: ({ count }) => numberText(count),
 };
 
+/** Most requests have none of these texts. */
+const detailColumn = (title: string, field: 'via' | 'project' | 'label', width: string): Column<Request> => ({
+  title,
+  width,
+  isNeededBy: (row) => row[field] !== undefined,
+  cell: ({ [field]: text }) => text && <bdi title={plain(text)}>{plain(text)}</bdi>,
+});
+const details = [
+  { ...detailColumn('Via', 'via', '10%'), hint: 'The service that asked for the user' },
+  detailColumn('Project', 'project', '12%'),
+  detailColumn('Label', 'label', '20%'),
+];
+
 function requestColumns(scope: Scope): readonly Column<Request>[] {
-  if (scope === 'user') return [feature, host];
+  if (scope === 'user') return [feature, host, ...details];
   if (!connection.current.me.seesNames) return [user, feature];
-  return [{ ...user, sortKey: 'user' }, host, ...(hasRole('viewer') ? [group] : []), feature];
+  return [{ ...user, sortKey: 'user' }, host, ...(hasRole('viewer') ? [group] : []), feature, ...details];
 }
 
 function timeColumn<Row>(title: string, sortKey: string, timeIn: (row: Row) => string | undefined): Column<Row> {

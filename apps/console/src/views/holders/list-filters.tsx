@@ -41,7 +41,7 @@ export function ListFilters({ offersFeatures, offersWords, counts }: ListFilters
         <input
           type="text"
           aria-label="Filter the list"
-          placeholder={connection.current.me.seesNames ? 'Filter by user or host' : 'Filter'}
+          placeholder={connection.current.me.seesNames ? 'User, host or label' : 'Filter'}
           maxLength={256}
           value={find}
           onInput={(event) => setParameters({ find: event.currentTarget.value })}

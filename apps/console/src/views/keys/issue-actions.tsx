@@ -22,7 +22,12 @@ export const issueKey: Action = {
   effect:
     'Checkouts made with the key use this name in the policy and in reports. Your browser generates the key and shows it once.',
   input: { label: 'User name' },
-  details: <TermFields />,
+  details: (
+    <>
+      <TermFields />
+      <ServiceField />
+    </>
+  ),
   run: (name, form) => issueOne(name, termsIn(form)),
 };
 
@@ -33,8 +38,19 @@ export const replaceKey = (owner: KeyOwner): Action => ({
   effect: plain(
     `${owner.name} will get a new key. The current key will stop working for new checkouts, and its queued checkouts will be denied. Existing checkouts are not affected.`,
   ),
-  details: <TermFields present={owner} />,
-  run: (_input, form) => issueOne(owner.name, { ...termsIn(form), isJob: form.has('job'), replace: true }),
+  details: (
+    <>
+      <TermFields present={owner} />
+      <ServiceField present={owner} />
+    </>
+  ),
+  run: (_input, form) =>
+    issueOne(owner.name, {
+      ...termsIn(form),
+      isJob: form.has('job'),
+      ...(owner.isService && { isService: form.has('service') }),
+      replace: true,
+    }),
 });
 
 export const issueFromList: Action = {
@@ -108,8 +124,21 @@ function TermFields({ present }: { readonly present?: KeyOwner }) {
   );
 }
 
+function ServiceField({ present }: { readonly present?: KeyOwner }) {
+  return (
+    <label class="check">
+      <input type="checkbox" name="service" defaultChecked={present?.isService} />
+      For a service (also kept, and may check out for other users)
+    </label>
+  );
+}
+
 function termsIn(form: FormData): KeyTerms {
-  return { forMs: validityMsIn(form), ...(form.has('job') && { isJob: true }) };
+  return {
+    forMs: validityMsIn(form),
+    ...(form.has('job') && { isJob: true }),
+    ...(form.has('service') && { isService: true }),
+  };
 }
 
 function prepare(names: readonly string[], terms: KeyTerms): Promise<NewKey[]> {

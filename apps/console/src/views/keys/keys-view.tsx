@@ -18,7 +18,10 @@ import { Requirement } from './requirement.tsx';
 /** The list may have 10 000 names, which is too much to load again after each checkout. */
 const refreshMs = 15_000;
 
-const kindOf = ({ isJob }: KeyOwner): string => (isJob ? 'Job' : 'Person');
+function kindOf({ isJob, isService }: KeyOwner): string {
+  if (isService) return 'Service';
+  return isJob ? 'Job' : 'Person';
+}
 
 const columns: readonly Column<KeyOwner>[] = [
   { title: 'Name', width: '30%', sortBy: ({ name }) => name, cell: ({ name }) => <User user={name} /> },

@@ -6,6 +6,7 @@ import { Choice } from '../../parts/choice.tsx';
 import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Tabs } from '../../parts/tabs.tsx';
 import { Feature, Host, Moment, Name } from '../../parts/texts.tsx';
+import { holderNotes } from '../../text/holder-notes.ts';
 import { countText, numberText } from '../../text/numbers.ts';
 import { dayOf, elapsedText, userZone } from '../../text/times.ts';
 import { DenialReason } from '../holders/denial-reason.tsx';
@@ -90,7 +91,7 @@ export function UserHistory({ user }: { readonly user: string }) {
 }
 
 function Happening({ event }: { readonly event: UserEvent }) {
-  const { kind, at, until, count, project, outcome, code = '', times = 1, reason, rule } = event;
+  const { kind, at, until, count, outcome, code = '', times = 1, reason, rule } = event;
   if (kind === 'denial')
     return (
       <>
@@ -99,7 +100,7 @@ function Happening({ event }: { readonly event: UserEvent }) {
           message={reason}
           rule={rule && { source: 'policy', where: `line ${rule.line}`, text: rule.text }}
         />{' '}
-        {times > 1 && <small>{numberText(times)} times</small>}
+        {times > 1 && <small>{numberText(times)} times</small>} <Notes notes={holderNotes(event)} />
       </>
     );
   const lasted = until === undefined ? '' : ` for ${elapsedText(Date.parse(until) - Date.parse(at))}`;
@@ -110,13 +111,18 @@ function Happening({ event }: { readonly event: UserEvent }) {
     wait: until === undefined ? 'Waiting' : 'Waited',
     units: `Used ${countText(count, 'unit')}`,
   }[kind];
-  const notes = [outcome && (outcomes[outcome] ?? outcome), project && `project ${project}`].filter(Boolean);
+  const notes = [...(outcome ? [outcomes[outcome] ?? outcome] : []), ...holderNotes(event)];
   return (
     <>
-      {kind === 'wait' ? <Badge tone="info">{did + lasted}</Badge> : did + lasted}{' '}
-      <span class="muted">
-        <Name text={notes.map((note) => `· ${note}`).join(' ')} />
-      </span>
+      {kind === 'wait' ? <Badge tone="info">{did + lasted}</Badge> : did + lasted} <Notes notes={notes} />
     </>
+  );
+}
+
+function Notes({ notes }: { readonly notes: readonly string[] }) {
+  return (
+    <span class="muted">
+      <Name text={notes.map((note) => `· ${note}`).join(' ')} />
+    </span>
   );
 }

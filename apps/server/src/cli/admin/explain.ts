@@ -22,6 +22,8 @@ export interface ExplainOptions extends AdminOptions, SeatOptions, CountOptions 
   readonly user?: string;
   /** Default: where `user` has or awaits a seat, or else this machine. */
   readonly host?: string;
+  /** The account of a service that asks for `user`. */
+  readonly via?: string;
   readonly project?: string;
   readonly product?: string;
   readonly address?: string;
@@ -65,7 +67,7 @@ async function explainCheckout(
   [feature, ...others]: readonly [string, ...string[]],
   options: ExplainOptions,
 ): Promise<number> {
-  const { user = userName(), project, product, address, json } = options;
+  const { user = userName(), via, project, product, address, json } = options;
   const [count] = featureCounts([feature, ...others], options);
   const seats = seatsAskedFor({ ...options, ...count });
   const request = {
@@ -74,6 +76,7 @@ async function explainCheckout(
     ...seats,
     ...(others.length === 0 ? {} : { more: others.map((name) => ({ feature: name, ...seats })) }),
     user,
+    ...(via === undefined ? {} : { via }),
     ...(project === undefined ? {} : { project }),
     ...(product === undefined ? {} : { product }),
     ...(address === undefined ? {} : { address }),
@@ -105,10 +108,16 @@ async function explainCheckout(
 async function assumeHost(
   ask: Ask,
   features: readonly string[],
-  { user, host, project, product, address }: ExplainOptions,
+  { user, via, host, project, product, address }: ExplainOptions,
 ): Promise<{ readonly host: string; readonly details: Details }> {
   if (user === undefined || host !== undefined) return { host: host ?? hostname(), details: {} };
-  const given = { user, ...(project && { project }), ...(product && { product }), ...(address && { address }) };
+  const given = {
+    user,
+    ...(via && { via }),
+    ...(project && { project }),
+    ...(product && { product }),
+    ...(address && { address }),
+  };
   const dependsOn = [];
   for (const feature of features) {
     const answer = await ask({ verb: 'policyExplain', feature, ...given }).catch((error: unknown) => {
@@ -118,7 +127,7 @@ async function assumeHost(
     });
     const { seen, dependsOn: rules = [] } = parseBySchema(detailsSchema, answer.result);
     if (seen?.host !== undefined) {
-      const lines = [`  assuming host ${seen.host}, where ${user} holds or is waiting for a seat`];
+      const lines = [`  assuming host ${seen.host}, where ${via ?? user} holds or is waiting for a seat`];
       return { host: seen.host, details: { seen: { host: seen.host }, lines } };
     }
     dependsOn.push(...rules.filter(({ property }) => property === 'host'));

@@ -17,6 +17,7 @@ export type ExplainPolicyOptions = AdminOptions & {
   readonly address?: string;
   readonly project?: string;
   readonly product?: string;
+  readonly via?: string;
 };
 
 /** The exit code of `--exit-code` for a difference. 1 and 2 mean that the check itself has failed. */
@@ -67,8 +68,10 @@ export function showPolicy(options: AdminOptions): Promise<number> {
 
 /** `lic policy explain USER FEATURE`. */
 export function explainPolicy(user: string, feature: string, options: ExplainPolicyOptions): Promise<number> {
-  const { host, display, address, project, product } = options;
-  const known = Object.entries({ host, display, address, project, product }).filter(([, value]) => value !== undefined);
+  const { host, display, address, project, product, via } = options;
+  const known = Object.entries({ host, display, address, project, product, via }).filter(
+    ([, value]) => value !== undefined,
+  );
   return admin({ verb: 'policyExplain', user, feature, ...Object.fromEntries(known) }, options, showLines);
 }
 

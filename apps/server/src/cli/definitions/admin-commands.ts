@@ -193,6 +193,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     )
     .option('--project <project>', "the client's project")
     .option('--product <product>', "the client's product")
+    .option('--via <user>', 'the account of a service that asks for this user')
     .action(runs(loadPolicy, 'explainPolicy'));
 
   const directory = addCommand('directory', "show and sync the policy's groups from LDAP or Active Directory");
@@ -219,6 +220,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     ),
   )
     .option('--user <user>', 'the user to check (default: you)')
+    .option('--via <user>', 'the account of a service that asks for this user')
     .option(
       '--host <host>',
       'the host to check (default: the host where --user holds a seat, or this machine if there is none)',

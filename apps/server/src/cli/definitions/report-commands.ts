@@ -21,7 +21,7 @@ const csvFile = 'the CSV file to write (default: standard output)';
 const withSelectionOptions = optionSet((command) =>
   withSpanOptions(withSourceOptions(command))
     .option('--feature <feature>', 'include only this feature (repeatable)', collect)
-    .option('--mask', 'replace user and host names with pseudonyms'),
+    .option('--mask', 'replace user and host names with pseudonyms, and omit projects and labels'),
 );
 
 /** Declares the commands that show how the licenses are used. */
@@ -96,6 +96,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
   withSelectionOptions(report.command('export [path...]'))
     .description('export the usage records in their original JSON Lines format, or as CSV')
     .addOption(new Option('--format <format>', 'the format').choices(['jsonl', 'csv']).default('jsonl'))
+    .option('--label <label>', 'include only the records of requests with exactly this label')
     .option('--bom', 'begin CSV with a byte order mark, which Excel needs to recognise UTF-8')
     .option('-o, --out <file>', 'the file to write (default: standard output)')
     .action(runs(load, 'exportReport'));

@@ -52,8 +52,12 @@ const withLocalOptions = optionSet((command) =>
     ),
 );
 
+const withLabelOption = optionSet((command) =>
+  command.option('--label <text>', 'free text, such as a job id, by which an administrator can find this request'),
+);
+
 const withPurposeOptions = optionSet((command) =>
-  withLocalOptions(withPolicyOptions(command))
+  withLabelOption(withLocalOptions(withPolicyOptions(command)))
     .option(
       '--agent',
       'check out through the local agent, using its default socket (setting LIC_AGENT also enables the agent)',
@@ -91,6 +95,12 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
       )
         .implies({ all: true })
         .conflicts(['servers', 'dir', 'lmstat']),
+    )
+    .addOption(
+      new Option(
+        '--find <words>',
+        'list only the grants, queued checkouts and recent denials that contain all these words, such as a label, user, host, project or feature (exit code 1 if there are none)',
+      ).conflicts(['lmstat', 'all', 'config']),
     )
     .action(runs(() => import('../status/status.ts'), 'status'));
 
@@ -220,7 +230,9 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
   withBorrowFile(withAdminOptions(giveBack)).action(runs(loadBorrowing, 'giveBack'));
 
   withLocalOptions(
-    withClientOptions(addCommand('consume <feature>', 'consume units of a metered feature (exit code 1 if denied)')),
+    withLabelOption(
+      withClientOptions(addCommand('consume <feature>', 'consume units of a metered feature (exit code 1 if denied)')),
+    ),
   )
     .option('--count <n>', 'the number of units', wholeNumber, 1)
     .option(

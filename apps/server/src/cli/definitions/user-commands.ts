@@ -19,6 +19,12 @@ export function addUserCommands({ addCommand, runs }: CommandLine): void {
       '--job',
       'mark the key as belonging to an automated job, so that `lic user remove --except` does not remove the key',
     )
+    .addOption(
+      new Option(
+        '--service',
+        'like --job, and the key may also check out for other users, who need no keys of their own',
+      ).conflicts('from'),
+    )
     .option('--expires <duration>', 'how long the key is valid, such as 90d (default: no expiry)')
     .addOption(new Option('--replace', "replace the user's key; seats in use are unaffected").conflicts('from'))
     .option(

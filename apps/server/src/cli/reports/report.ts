@@ -88,6 +88,7 @@ export interface ExportOptions extends SelectionOptions {
   readonly out?: string;
   /** Begins CSV with a byte order mark, which Excel needs to recognise UTF-8. */
   readonly bom?: boolean;
+  readonly label?: string;
 }
 
 /** A record as the servers wrote it. */
@@ -110,7 +111,7 @@ export async function exportReport(paths: readonly string[], options: ExportOpti
 }
 
 async function writeRecords(paths: readonly string[], options: ExportOptions, shifts?: readonly Shift[]) {
-  const { format, out, bom, from, to } = options;
+  const { format, out, bom, from, to, label } = options;
   const selection = parseSelection(options);
   const { mask } = selection;
   const isOnTerminal = out === undefined && process.stdout.isTTY;
@@ -133,6 +134,7 @@ async function writeRecords(paths: readonly string[], options: ExportOptions, sh
       if (record.kind === 'policy') mask?.(record);
       const isRoutine = record.kind === 'clock' && gapMsOf(line.written) === 0;
       if (!isSelected(record, selection) || (format === 'csv' && isRoutine)) return;
+      if (label !== undefined && !('label' in record && record.label === label)) return;
       ready += textOf(record, line);
       records++;
     };

@@ -12,6 +12,7 @@ export interface ConsumeCliOptions
   extends ConnectOptions,
     LocalLicenseOptions,
     Omit<SeatOptions, 'display' | 'shareKey'> {
+  readonly label?: string;
   readonly json?: boolean;
 }
 
@@ -21,7 +22,7 @@ export function consume(feature: string, options: ConsumeCliOptions): Promise<nu
     const units = seatsAskedFor(options);
     using interrupted = untilInterrupted();
     await using client = await seatClient(options);
-    const used = await client.consume(feature, { ...units, signal: interrupted.signal });
+    const used = await client.consume(feature, { ...units, label: options.label, signal: interrupted.signal });
     const { count, left, resetsAt } = used;
     const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt.toISOString())}`;
     const beyond = used.overdraft ? ', exceeding the licensed amount' : '';

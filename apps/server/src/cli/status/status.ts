@@ -7,9 +7,10 @@ import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
-import { momentText, spanText } from '../../output/readable.ts';
+import { momentText } from '../../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { hostedSeatsOf, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { printGrants } from './request-tables.ts';
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';
 
@@ -21,10 +22,11 @@ const caughtUpEntriesMax = 1_000;
  * is within its licensed period.
  */
 export async function status(
-  options: SiteStatusOptions & { readonly all?: boolean; readonly lmstat?: boolean },
+  options: SiteStatusOptions & { readonly all?: boolean; readonly lmstat?: boolean; readonly find?: string },
 ): Promise<number> {
   if (options.all === true) return (await import('./site-status.ts')).siteStatus(options);
   if (options.lmstat === true) return (await import('./lmstat.ts')).showLmstat(options, { usage: 'all' });
+  if (options.find !== undefined) return (await import('./find-requests.ts')).findRequests(options.find, options);
   const answers = await askServers(options);
   const report = bestReport(answers) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
@@ -115,42 +117,9 @@ export function showStatus(report: StatusReport, setting?: string): void {
     ])
       print(style('dim', text));
   if (report.grants.length === 0) return;
-  const nowMs = runtime.now();
   print('');
-  printTable(
-    ['GRANT', 'FEATURE', 'SEATS', 'USER', 'HOST', 'HELD FOR', 'STATE'],
-    report.grants.map((grant) => [
-      grant.id,
-      grant.feature,
-      String(grant.count),
-      plain(grant.user),
-      plain(grant.host),
-      spanText(nowMs - Date.parse(grant.since)),
-      grantStateText(grant),
-    ]),
-  );
-  if (report.grantsCut) print(style('dim', `… only the first ${report.grants.length} are shown`));
-}
-
-function grantStateText(grant: StatusReport['grants'][number]): string {
-  const { state, until, inGrace, overdraft, share, takes, relayedBy, booked, fromBooking } = grant;
-  const first = until === undefined ? state : stateUntilText(state, until);
-  return [
-    ...(booked === undefined || state !== 'active' ? [first] : []),
-    ...(booked === undefined ? [] : [`booking of ${booked}`]),
-    ...(fromBooking === true ? ['from a booking'] : []),
-    ...(takes === undefined ? [] : [`takes ${takes.count} of ${takes.feature}`]),
-    ...(share === undefined ? [] : ['shared']),
-    ...(inGrace === true ? ['grace'] : []),
-    ...(overdraft === true ? ['overdraft'] : []),
-    ...(relayedBy === undefined ? [] : [`through ${plain(relayedBy)}`]),
-  ].join(', ');
-}
-
-function stateUntilText(state: StatusReport['grants'][number]['state'], until: string): string {
-  if (state === 'borrowed') return `borrowed until ${momentText(until)}`;
-  // Most holds are about a minute, so this time has seconds.
-  return state === 'ending' ? `ending, free by ${until.slice(0, 19).replace('T', ' ')} UTC` : state;
+  printGrants(report.grants);
+  if (report.grantsCut) print(style('dim', `… only the first ${report.grants.length} are shown; search with --find`));
 }
 
 /** Earlier failovers are listed for this long, ms. */

@@ -25,6 +25,7 @@ const checkoutSchema = z.strictObject({
   display: name.optional(),
   shareKey: name.optional(),
   waitMs: z.number().min(0).max(protocolLimits.waitMsMax).optional(),
+  label: z.string().min(1).max(protocolLimits.labelCharsMax).optional(),
   project: name.optional(),
   product: name.optional(),
 });

@@ -56,7 +56,7 @@ export async function heldOrRefused(
 
 /** The request for each feature. */
 export function requestsOf(wanted: SeatRequest): readonly FeatureRequest[] {
-  const { features, waitMs: _waitMs, counts, count, countMin, ...seats } = wanted;
+  const { features, waitMs: _waitMs, label: _label, counts, count, countMin, ...seats } = wanted;
   return features.map((feature, index) => ({ feature, ...seats, ...(counts?.[index] ?? { count, countMin }) }));
 }
 
@@ -66,10 +66,11 @@ async function take(
   { signal, onQueued, failFast }: ClientTakeOptions,
 ): Promise<readonly SeatGrant[]> {
   const requests = requestsOf(wanted);
-  if (requests.length > 1) return client.checkoutAll(requests, { signal, failFast });
+  const { label } = wanted;
+  if (requests.length > 1) return client.checkoutAll(requests, { label, signal, failFast });
   const { feature = '', ...seats } = requests[0] ?? {};
   const wait = wanted.waitMs === undefined ? {} : { wait: wanted.waitMs };
-  return [await client.checkout(feature, { ...seats, ...wait, signal, failFast, onQueued })];
+  return [await client.checkout(feature, { ...seats, ...wait, label, signal, failFast, onQueued })];
 }
 
 class ClientSeats implements HeldSeats {

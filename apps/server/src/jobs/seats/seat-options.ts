@@ -35,17 +35,21 @@ export interface SeatRequest extends SeatOptions {
   readonly counts?: readonly SeatCount[];
   /** How long to wait in the queue, ms. Default: 0. */
   readonly waitMs?: number;
+  /** Free text for finding this request. */
+  readonly label?: string;
 }
 
 /** Options of a command that may wait in the queue. */
 export interface QueueOptions extends SeatOptions, CountOptions {
   /** Seconds. */
   readonly wait?: number;
+  /** An empty one is none. */
+  readonly label?: string;
 }
 
 /** The request for these features. Throws a usage error if the options contradict each other. */
 export function seatRequestOf(features: readonly string[], options: QueueOptions): SeatRequest {
-  const { wait } = options;
+  const { wait, label } = options;
   if (features.length > 1 && wait !== undefined)
     throw usageError('--wait cannot be used with multiple features. Omit --wait, or check them out one at a time.');
   const counts = featureCounts(features, options);
@@ -55,6 +59,7 @@ export function seatRequestOf(features: readonly string[], options: QueueOptions
     features,
     ...seatsAskedFor({ ...options, count, countMin }),
     ...(areEqual ? {} : { counts }),
+    ...(label && { label }),
     ...(wait === undefined ? {} : { waitMs: wait * 1_000 }),
   };
 }

@@ -18,6 +18,8 @@ export interface LocationDependency extends RuleView {
 
 interface Sighting extends ClientLocation {
   readonly user: string;
+  /** The user of the client, which may be a service's account. */
+  readonly account: string;
   readonly feature: string;
 }
 
@@ -25,18 +27,18 @@ const sightingsPerStep = 128;
 
 /**
  * Where a user holds, borrows or waits for seats, preferably those of `feature`. Locations that contradict the asker's
- * known host or address are skipped. O(grants + queue entries), in steps.
+ * known host or address are skipped. With `via`, it is where that service runs. O(grants + queue entries), in steps.
  */
 export function* locateUser(
   state: LedgerState,
   feature: string,
-  asker: ClientLocation & Pick<Asker, 'user'>,
+  asker: ClientLocation & Pick<Asker, 'user' | 'via'>,
 ): Generator<void, ClientLocation | undefined> {
   const names = state.userGroups?.names;
   const personOf = (user: string): string => names?.canonical(user) ?? userKey(state, user);
   const hostKey = (host: string): string => names?.foldedHost(host) ?? host;
-  const matches = ({ user, host, address }: Sighting): boolean =>
-    personOf(user) === personOf(asker.user) &&
+  const matches = ({ user, account, host, address }: Sighting): boolean =>
+    personOf(asker.via === undefined ? user : account) === personOf(asker.via ?? asker.user) &&
     (asker.host === '' || hostKey(host) === hostKey(asker.host)) &&
     (asker.address === '' || address === asker.address);
   let found: Sighting | undefined;
@@ -51,11 +53,17 @@ export function* locateUser(
 /** Later sightings are more likely to be current. */
 function* sightings(state: LedgerState): Generator<Sighting> {
   for (const { user, host, address, pool, covered } of state.borrows.walk())
-    yield { user, host, address, feature: covered?.feature ?? pool.featureName };
+    yield { user, account: user, host, address, feature: covered?.feature ?? pool.featureName };
   for (const { session, holder = session, address, pool, covered } of state.grants.walk())
-    yield { user: holder.user, host: session.host, address, feature: covered?.feature ?? pool.featureName };
+    yield {
+      user: holder.user,
+      account: session.user,
+      host: session.host,
+      address,
+      feature: covered?.feature ?? pool.featureName,
+    };
   for (const { session, holder = session, address, feature } of state.queuedCheckouts.walk())
-    yield { user: holder.user, host: session.host, address, feature: feature.name };
+    yield { user: holder.user, account: session.user, host: session.host, address, feature: feature.name };
 }
 
 /** The denials that access to another pool, or a reservation, can turn into a grant. */

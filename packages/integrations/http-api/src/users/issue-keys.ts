@@ -5,6 +5,7 @@ import { type AskUsers, batchesOf } from './user-requests.ts';
 /** The fields of `userAdd` that apply to all its keys. */
 export interface KeyTerms {
   readonly isJob?: boolean;
+  readonly isService?: boolean;
   readonly forMs?: number;
   readonly replace?: boolean;
 }

@@ -1,11 +1,11 @@
 import type { QueryRequest } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { type PublicFields, personalName, publicPart } from '../../observe/status/public-fields.ts';
-import { publicGrantFields } from '../../observe/status/public-report.ts';
+import { type PublicFields, personalName, personalText, publicPart } from '../../observe/status/public-fields.ts';
+import { publicGrantFields, publicHolderFields } from '../../observe/status/public-report.ts';
 
 type Verb = QueryRequest['verb'];
 
-const request = { feature: true, user: personalName, host: personalName } as const;
+const request = { feature: true, ...publicHolderFields } as const;
 
 /** What callers without a role see of each public query. They see only the numbers of a query that is missing here. */
 const publicAnswerFields: { readonly [Name in Verb]?: PublicFields<VerbResult<Name>> } = {
@@ -42,7 +42,7 @@ const publicAnswerFields: { readonly [Name in Verb]?: PublicFields<VerbResult<Na
       code: true,
       advice: true,
       // Messages and rules of the policy name people.
-      message: (message, areNamesPublic) => (areNamesPublic ? message : undefined),
+      message: personalText,
       rule: ({ source, where, text }, areNamesPublic) => ({
         source,
         where,

@@ -2,6 +2,7 @@ import type { Denial, DeniedRequest, Ledger, LedgerResult } from '@lic/core';
 import { denialCodes, wordedDenial } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/internal/api';
+import { holderDetailsOf } from '../../observe/status/report-rows.ts';
 import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
 /** Different denials that are remembered. The usage record has all, but without their rules. */
@@ -62,13 +63,16 @@ export class RecentDenials {
       if (denial.atMs > nowMs) this.#denials.set(key, { ...denial, atMs: nowMs });
   }
 
-  #add({ feature, count, user, host, code }: DeniedRequest, more: number, denial: Denial | undefined): void {
-    const key = JSON.stringify([feature, count, user, host, code]);
+  /** Denials that differ only in their labels share a row, which has the latest label that is known. */
+  #add(request: DeniedRequest, more: number, denial: Denial | undefined): void {
+    const { feature, count, user, host, project, via, code } = request;
+    const key = JSON.stringify([feature, count, user, host, project, via, code]);
     const known = this.#denials.get(key);
+    const details = holderDetailsOf({ project, via, label: request.label ?? known?.label });
     const { message, rule } = (denial && wordedDenial(denial)) ?? known ?? {};
     const [atMs, times] = [this.#ledger.summary().licenseTimeMs, (known?.times ?? 0) + more];
     this.#denials.delete(key);
-    this.#denials.set(key, { feature, count, user, host, code, atMs, times, message, rule });
+    this.#denials.set(key, { feature, count, user, host, ...details, code, atMs, times, message, rule });
     const [oldest = ''] = this.#denials.keys();
     if (this.#denials.size > recentDenialsMax) this.#denials.delete(oldest);
   }

@@ -1,4 +1,4 @@
-import type { Ledger } from '@lic/core';
+import type { HolderView, Ledger } from '@lic/core';
 import { hasPermission } from '@lic/core/internal';
 import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
 import type { Query } from '@lic/protocol';
@@ -105,9 +105,7 @@ function* firstRows<Row>(
 }
 
 /** What grants, queued checkouts and denials have in common. */
-interface Request {
-  readonly user: string;
-  readonly host: string;
+interface Request extends HolderView {
   readonly feature: string;
   readonly count: number;
   readonly takes?: { readonly feature: string };
@@ -127,7 +125,8 @@ export function requestsFor(
   const groupsOf = (row: Request) => (hasPermission(role, 'read') ? ledger.groupsOf(row.user) : []);
   const isUser = spellingsOf(ledger, user);
   return {
-    namesOf: (row: Request): string => (seesNames ? `${row.user}@${row.host}` : ''),
+    namesOf: ({ user, host, project = '', via = '', label = '' }: Request): string =>
+      seesNames ? `${user}@${host} ${project} ${via} ${label}` : '',
     /** The field `groups` of a row. */
     groupsIn: (row: Request) => {
       const groups = [...groupsOf(row)];

@@ -3,7 +3,7 @@ import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
 import type { GrantPage } from '@lic/protocol/internal/api';
-import { grantInReport } from '../../observe/status/report-rows.ts';
+import { grantInReport, holderDetailsOf } from '../../observe/status/report-rows.ts';
 import type { KnownActivity } from './leader-activity.ts';
 import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
@@ -121,6 +121,8 @@ export function* queuePage(ledger: Ledger, query: Query<'queue'>, reader: Reader
 /** All queued checkouts, each queue from its head. */
 export function* queueEntries(ledger: Ledger) {
   for (const head of ledger.queueHeads())
-    for (const { id, feature, version, count, user, host, position, untilMs } of ledger.queue(head.feature))
-      yield { id, feature, version, count, user, host, position, untilMs };
+    for (const entry of ledger.queue(head.feature)) {
+      const { id, feature, version, count, user, host, position, untilMs } = entry;
+      yield { id, feature, version, count, user, host, ...holderDetailsOf(entry), position, untilMs };
+    }
 }

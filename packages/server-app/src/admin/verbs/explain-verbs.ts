@@ -1,5 +1,5 @@
 import type { Asker, ClientLocation, Forecast, SupposedCheckout } from '@lic/core';
-import { denialCodes, featureNames, wordedDenial } from '@lic/core/internal';
+import { denialCodes, featureNames, holderFieldsVersion, wordedDenial } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { notInForce } from '../../sessions/requests/session-commands.ts';
@@ -20,7 +20,7 @@ export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _ver
   const { asker, seen } = await completeAsker(context, feature, given);
   const { user } = asker;
   const explanation = ledger.explainPolicy(feature, asker);
-  const found = forecast(context, { ...asker, feature, count: 1, releasedAt: earliestRelease });
+  const found = forecast(context, { ...asker, ...namesOf(asker), feature, count: 1, releasedAt: earliestRelease });
   // The servers' own denials, such as that for a missing personal key, say nothing about this user.
   const denial = found.granted || denialCodes[found.denial.code].source === 'server' ? undefined : found.denial;
   // The policy's verdict also holds while checkouts are denied for another reason, such as a full pool.
@@ -30,7 +30,7 @@ export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _ver
   const [message, ...details] = verdictLines({ user, feature, explanation, denial, dependsOn });
   const lines = [
     ...details,
-    ...seenLines(user, seen),
+    ...seenLines(asker.via ?? user, seen),
     ...ruleLines(explanation, user),
     ...groupLines(ledger.policy()?.document.rules ?? [], user, feature, groups),
   ];
@@ -51,7 +51,7 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   const { isHalted } = contextOf(items.map((item) => item.feature));
   const why = notInForce(ledger.summary(), { more, isHalted });
   if (why !== undefined) throw new LicError('NOT_READY', why, { retryable: true });
-  const supposed = { ...request, address: asker.address };
+  const supposed = { ...request, ...namesOf(asker), address: asker.address };
   const found = forecast(context, supposed);
 
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
@@ -68,7 +68,7 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   });
   // Only rules look at the address, so it is worth a mention only if there are rules for addresses.
   const usesSeen = seen !== undefined && ledger.policy()?.document.rules.some(({ by }) => by === 'address') === true;
-  const lines = [...(usesSeen ? seenLines(user, seen) : []), ...rules];
+  const lines = [...(usesSeen ? seenLines(asker.via ?? user, seen) : []), ...rules];
   const details = {
     ...(usesSeen && { seen }),
     ...(dependsOn.length > 0 && { dependsOn }),
@@ -76,7 +76,7 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   };
 
   if (!found.granted) {
-    const stored = ledger.shownDenial(found.denial, { ...supposed, opening: supposed }, 'stored');
+    const stored = ledger.shownDenial(found.denial, { ...supposed, user, opening: supposed }, 'stored');
     const denial = wordedDenial(withOpeningTime(stored));
     return { message: denial.message, result: { granted: false, ...denial, ...details } };
   }
@@ -93,9 +93,10 @@ type GivenAsker = Pick<Asker, 'user'> & { readonly [Property in keyof Asker]?: s
 async function completeAsker(
   context: VerbContext,
   feature: string,
-  { user, host = '', address = '', display = '', project = '', product = '' }: GivenAsker,
+  { user, host = '', address = '', display = '', project = '', product = '', via }: GivenAsker,
 ): Promise<{ readonly asker: Asker; readonly seen: Partial<ClientLocation> | undefined }> {
-  const given = { user, host, address, display, project, product };
+  const given = { user, host, address, display, project, product, ...(via !== undefined && via !== user && { via }) };
+  if (given.via !== undefined) requireHolderFields(context);
   const search = host === '' || address === '' ? context.ledger.locateUser?.(feature, given) : undefined;
   const location = search && (await inQuerySlices(context, search));
   const seen = {
@@ -103,6 +104,20 @@ async function completeAsker(
     ...(address === '' && location?.address && { address: location.address }),
   };
   return { asker: { ...given, ...seen }, seen: Object.keys(seen).length === 0 ? undefined : seen };
+}
+
+function requireHolderFields({ ledger }: VerbContext): void {
+  const { ledgerVersion } = ledger.summary();
+  if (ledgerVersion >= holderFieldsVersion) return;
+  throw new LicError(
+    'LEDGER_VERSION',
+    `A service can name users from ledger version ${holderFieldsVersion} on, but version ${ledgerVersion} is active. Upgrade the servers and finalize the upgrade.`,
+  );
+}
+
+/** A service opens its session with its own account, and names the user in the request. */
+function namesOf({ user, via }: Asker): Pick<SupposedCheckout, 'user' | 'holder'> {
+  return via === undefined ? { user } : { user: via, holder: { user } };
 }
 
 function forecast(context: VerbContext, supposed: SupposedCheckout): Forecast {

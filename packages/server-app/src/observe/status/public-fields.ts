@@ -17,6 +17,10 @@ export type PublicFields<Value> = [Value] extends [readonly (infer Element)[]]
 /** Declares the name of a user, host or group. */
 export const personalName = (name: string, areNamesPublic: boolean): string => (areNamesPublic ? name : masked.user);
 
+/** Declares a text that may name somebody. It is left out unless names are public. */
+export const personalText = (text: string, areNamesPublic: boolean): string | undefined =>
+  areNamesPublic ? text : undefined;
+
 /** The part of an answer that `fields` declares as public. */
 export function publicPart<Value>(value: Value, fields: PublicFields<Value>, areNamesPublic: boolean): Value {
   return partOf(value, fields, areNamesPublic) as Value;

@@ -1,14 +1,22 @@
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import { noticeLine, publicNotice } from '@lic/protocol/internal';
-import { type PublicFields, personalName, publicPart } from './public-fields.ts';
+import { type PublicFields, personalName, personalText, publicPart } from './public-fields.ts';
+
+/** Whom a grant, a queue entry or a denial is for. */
+export const publicHolderFields = {
+  user: personalName,
+  host: personalName,
+  project: personalText,
+  via: personalText,
+  label: personalText,
+} as const;
 
 /** A grant has no session, since that is what `lic remove` takes. */
 export const publicGrantFields = {
   id: true,
   feature: true,
   version: true,
-  user: personalName,
-  host: personalName,
+  ...publicHolderFields,
   since: true,
   state: true,
   until: true,

@@ -33,10 +33,12 @@ export const recordCsvColumns = {
   verb: 'the action that the administrator requested',
   about: 'a summary of the request',
   done: 'when the action was carried out, if it was recorded later',
-  project: 'for a grant, a borrow or units: the project that the client specified',
+  project: 'the project of the request, or else of its client',
   booked: 'for a booking: the seats that were booked',
   fromBooking: '`true` if the seats of a grant were drawn from a booking',
   request: 'the id of the request for units, which links a refund to its consumption',
+  via: 'the account of the service that asked for `user`',
+  label: "the request's free text",
 } as const;
 
 type Column = keyof typeof recordCsvColumns;

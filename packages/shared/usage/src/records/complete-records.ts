@@ -12,8 +12,9 @@ export function isComplete(record: UnchainedRecord): boolean {
   }
   switch (record.kind) {
     case 'denied':
-      return [record.feature, record.user, record.code].every(isText);
+      return [record.feature, record.user, record.code, record.project ?? ''].every(isText);
     case 'queued':
+      return [record.feature, record.user, record.project ?? ''].every(isText);
     case 'seatNamed':
     case 'seatFreed':
       return isText(record.feature) && isText(record.user);

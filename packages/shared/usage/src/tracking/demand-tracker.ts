@@ -1,3 +1,4 @@
+import { type HolderDetails, holderDetailsOf } from '../records/holder-details.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { Placement } from '../time/timeline.ts';
 import type { Books } from './books.ts';
@@ -13,10 +14,11 @@ import type { QueuedRecord, TrackerState } from './tracker-state.ts';
 import type { Unmet } from './unmet-demand.ts';
 
 type Kind<Name> = Extract<UnchainedRecord, { readonly kind: Name }>;
-type Denial = Pick<Kind<'denied'>, 'at' | 'code' | 'feature' | 'count' | 'user' | 'host'> & {
-  readonly version?: string | undefined;
-  readonly times?: number;
-};
+type Denial = Pick<Kind<'denied'>, 'at' | 'code' | 'feature' | 'count' | 'user' | 'host'> &
+  HolderDetails & {
+    readonly version?: string | undefined;
+    readonly times?: number;
+  };
 
 interface Moment {
   readonly atMs: number;
@@ -113,7 +115,17 @@ export class DemandTracker {
     use.need = Math.max(use.need, entry.shortfall.need);
     entry.gauge.pool.totals?.needs.addWait(entry.shortfall, waitedMs);
     entry.gauge.totals?.noteWait({ feature, count, user, host, since: at, waitedMs, outcome });
-    this.#books.onEvent?.(user, { kind: 'wait', at, until, feature, version, count, host, outcome });
+    this.#books.onEvent?.(user, {
+      kind: 'wait',
+      at,
+      until,
+      feature,
+      version,
+      count,
+      host,
+      ...holderDetailsOf(entry.record),
+      outcome,
+    });
   }
 
   unqueue({ at, place, why, code, feature, count }: Kind<'unqueued'>, atMs: number): void {
@@ -124,7 +136,8 @@ export class DemandTracker {
       const { record, gauge, shortfall, endMs } = entry;
       gauge.pool.unmet.deny(clientOf(this.#folded(record), gauge.pool), { need: shortfall.need, endMs }, atMs);
     }
-    if (code !== undefined) this.deny({ at, code, feature, version, count, user, host }, atMs, entry);
+    if (code === undefined) return;
+    this.deny({ at, code, feature, version, count, user, host, ...holderDetailsOf(entry?.record ?? {}) }, atMs, entry);
   }
 
   /** @param waited The queue entry that ends with this denial. */
@@ -138,7 +151,7 @@ export class DemandTracker {
     use.need = Math.max(use.need, need);
     const { onEvent, policy } = this.#books;
     const event = { kind: 'denial', at, feature, version, count, host, code, times } as const;
-    onEvent?.(user, { ...event, ...reasonOf(denial, gauge.pool, policy) });
+    onEvent?.(user, { ...event, ...holderDetailsOf(denial), ...reasonOf(denial, gauge.pool, policy) });
   }
 
   consume(record: Kind<'consumed'> & Placement, atMs: number): void {
@@ -155,7 +168,7 @@ export class DemandTracker {
     this.#refunds.note(record, this.#books.policy?.groupsOf(user) ?? [], atMs);
     const use = this.#books.useOf(gauge, record);
     if (use !== undefined) addHost(use, host);
-    this.#books.onEvent?.(user, { kind: 'units', at, feature, version, count, host });
+    this.#books.onEvent?.(user, { kind: 'units', at, feature, version, count, host, ...holderDetailsOf(record) });
   }
 
   giveBack(record: Kind<'unconsumed'>, atMs: number): void {

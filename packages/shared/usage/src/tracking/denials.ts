@@ -1,4 +1,4 @@
-import type { DenialCodeEntry } from '@lic/core';
+import type { DenialCodeEntry, HolderView } from '@lic/core';
 import { denialCodes, ruleText } from '@lic/core/internal';
 import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
@@ -14,11 +14,9 @@ export function causeOf(code: string): 'capacity' | 'policy' | 'other' {
   return entries.get(code)?.source === 'policy' ? 'policy' : 'other';
 }
 
-interface Denied {
+interface Denied extends HolderView {
   readonly code: string;
   readonly feature: string;
-  readonly user: string;
-  readonly host: string;
 }
 
 /** Why a checkout was denied, from the state of its pool and the policy at that time. */
@@ -62,7 +60,7 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
     case 'KEY_REQUIRED':
       return 'A personal key was required, but the client used the shared license key.';
     case 'KEY_OTHER_USER':
-      return 'The client reported a user name that did not match the owner of the personal key.';
+      return 'The user was not the owner of the personal key, and the key was not issued for a service.';
     default:
       return undefined;
   }

@@ -1,3 +1,4 @@
+import { holderDetailsOf } from '../records/holder-details.ts';
 import type { SeatRecord } from '../records/seat-records.ts';
 import type { Gap } from '../time/timeline.ts';
 import type { Books } from './books.ts';
@@ -229,6 +230,16 @@ export class SeatTracker {
       totals.noteEnd({ ...ended, uncounted: { ...uncounted, lostMs: this.#books.lost.seatsMs - knownLostMs } });
     } else totals.noteEnd(ended);
     const kind = isBorrow ? 'borrow' : 'grant';
-    onEvent?.(user, { kind, at, until: end?.at, feature, version, count, host, project, outcome: end?.reason });
+    onEvent?.(user, {
+      kind,
+      at,
+      until: end?.at,
+      feature,
+      version,
+      count,
+      host,
+      ...holderDetailsOf(record),
+      outcome: end?.reason,
+    });
   }
 }

@@ -20,6 +20,7 @@ type AddUsersOptions = AdminOptions &
   StaffOptions & {
     readonly from?: string;
     readonly job?: boolean;
+    readonly service?: boolean;
     readonly expires?: string;
     readonly replace?: boolean;
     readonly out?: string;
@@ -27,8 +28,13 @@ type AddUsersOptions = AdminOptions &
 
 /** `lic user add`: generates secrets, and sends the server only their public keys. */
 export async function addUsers(user: string | undefined, options: AddUsersOptions): Promise<number> {
-  const { job, replace, expires, out } = options;
-  const terms = { ...(job && { isJob: true }), ...(replace && { replace }), ...validityOf(expires) };
+  const { job, service, replace, expires, out } = options;
+  const terms = {
+    ...(job && { isJob: true }),
+    ...(service && { isService: true }),
+    ...(replace && { replace }),
+    ...validityOf(expires),
+  };
   const names = await namesOf(user, options);
   return administering(options, async (ask) => {
     if (user !== undefined && out !== undefined && (await isIssuedIn(out, { ask: askingUsers(ask), user, terms }))) {

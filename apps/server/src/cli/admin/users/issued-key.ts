@@ -18,7 +18,9 @@ export async function isIssuedIn(file: string, { ask, user, terms }: Wanted): Pr
   const saved = parsePersonalKey(await readText(file, fileKinds.key));
   const [present] = (await ask({ verb: 'userKeys', names: [user] })).users;
   if (saved === undefined || present === undefined || present.hasExpired) return false;
-  if (present.isJob !== (terms.isJob === true) || !isSameValidity(present.until, terms.forMs)) return false;
+  const { isService = false, isJob = false } = terms;
+  const isSameKind = present.isJob === (isJob || isService) && (present.isService === true) === isService;
+  if (!isSameKind || !isSameValidity(present.until, terms.forMs)) return false;
   // A dry run skips a name that has another key.
   const key = await personalPublicKeyOf(saved.secret);
   return (await ask({ verb: 'userAdd', users: [{ name: user, key }], dryRun: true })).skipped.length === 0;

@@ -22,8 +22,13 @@ function printUsers(users: readonly User[]): void {
   print('');
   printTable(
     ['NAME', 'KIND', 'EXPIRES', 'SEATS'],
-    users.map((user) => [plain(user.name), user.isJob ? 'job' : 'person', expiryText(user), String(user.seats)]),
+    users.map((user) => [plain(user.name), kindOf(user), expiryText(user), String(user.seats)]),
   );
+}
+
+function kindOf({ isJob, isService }: User): string {
+  if (isService === true) return 'service';
+  return isJob ? 'job' : 'person';
 }
 
 function expiryText({ until, hasExpired }: User): string {

@@ -1,0 +1,41 @@
+import { parseBySchema } from '@lic/core/internal';
+import { queryLimits } from '@lic/protocol/internal';
+import { denialPageSchema, grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
+import { print, style } from '../../output/print.ts';
+import { type AdminOptions, administering } from '../admin/admin.ts';
+import { printDenials, printGrants, printQueue } from './request-tables.ts';
+
+interface Page<Row> {
+  readonly rows: Row[];
+  readonly total: number;
+}
+
+/** `lic status --find WORDS`: searches the grants, the queues and the latest denials. Exit code 1: nothing matches. */
+export function findRequests(words: string, options: AdminOptions): Promise<number> {
+  return administering(options, async (ask) => {
+    const search = async (verb: 'grants' | 'queue' | 'denials'): Promise<unknown> =>
+      (await ask({ verb, q: words, limit: queryLimits.rowsMax })).result;
+    const grants = parseBySchema(grantPageSchema, await search('grants'));
+    const queue = parseBySchema(queuePageSchema, await search('queue'));
+    const denials = parseBySchema(denialPageSchema, await search('denials'));
+    const total = grants.total + queue.total + denials.total;
+    if (options.json === true) print(JSON.stringify({ ok: true, grants, queue, denials }));
+    else if (total === 0) {
+      print('No grant, queued checkout or recent denial matches.');
+      print('  Hint: `lic report export --label LABEL` finds earlier requests in the usage record.');
+    } else {
+      print(`Grants: ${grants.total}, queued checkouts: ${queue.total}, recent denials: ${denials.total}`);
+      printPage(grants, printGrants);
+      printPage(queue, printQueue);
+      printPage(denials, printDenials);
+    }
+    return total === 0 ? 1 : 0;
+  });
+}
+
+function printPage<Row>({ rows, total }: Page<Row>, printRows: (rows: Row[]) => void): void {
+  if (total === 0) return;
+  print('');
+  printRows(rows);
+  if (total > rows.length) print(style('dim', `… only the first ${rows.length} are shown`));
+}

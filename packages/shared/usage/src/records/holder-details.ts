@@ -1,0 +1,8 @@
+import type { HolderView } from '@lic/core';
+
+export type HolderDetails = Pick<HolderView, 'project' | 'via' | 'label'>;
+
+/** What a record says about its holder, besides the user and the host. */
+export function holderDetailsOf({ project, via, label }: HolderDetails): HolderDetails {
+  return { ...(project && { project }), ...(via && { via }), ...(label && { label }) };
+}
