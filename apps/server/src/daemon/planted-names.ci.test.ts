@@ -81,10 +81,14 @@ beforeAll(async () => {
   const host = 'planted-host';
   const holder = clientOf({ user: 'planted-holder', host });
   for (const feature of ['compare', 'cad', 'solver']) await holder.checkout(feature);
+  const named = { user: 'planted-user', project: 'planted-task', label: 'planted-label' };
+  await clientOf({ user: 'planted-service', host }).checkout('solver', named);
   await holder.borrow('compare', { store: fileBorrowStore(triad.folder.at('borrow')), for: 3_600_000 });
-  await expect(clientOf({ user: 'planted-excluded', host }).checkout('compare')).rejects.toThrow('planted');
+  await expect(clientOf({ user: 'planted-excluded', host }).checkout('compare', named)).rejects.toThrow('planted');
   await new Promise((onQueued, reject) => {
-    clientOf({ user: 'planted-waiter', host }).checkout('compare', { wait: 600_000, onQueued }).catch(reject);
+    clientOf({ user: 'planted-waiter', host })
+      .checkout('compare', { ...named, wait: 600_000, onQueued })
+      .catch(reject);
   });
 
   await administer({ verb: 'directorySync' });

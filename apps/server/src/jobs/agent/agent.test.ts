@@ -52,6 +52,17 @@ class FakeJob {
 const granted = (id: string) => expect.objectContaining({ granted: true, grant: expect.objectContaining({ id }) });
 const refused = (code: string) => expect.objectContaining({ granted: false, code });
 
+it('gives a kept seat only to a job with the same label', async () => {
+  const farm = new Farm(1, 60_000);
+  const grants = [];
+  for (const label of ['job-1', 'job-1', 'job-2']) {
+    const job = await farm.job({ label });
+    grants.push(...job.answers);
+    await farm.end(job);
+  }
+  expect(grants).toEqual([granted('g1'), granted('g1'), granted('g2')]);
+});
+
 it("holds a seat while the job's connection is open, and reports its events", async () => {
   const farm = new Farm(1);
   const first = await farm.job();

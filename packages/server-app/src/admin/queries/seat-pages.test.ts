@@ -94,3 +94,15 @@ it('says of a shared seat that it would stay in use without its grant', () => {
   const kept = { shared: 1, lingering: 0, assigned: 0 };
   expect(pageOf([], {}, { ledger: fixture.ledger }).rows.map((row) => row.kept)).toEqual([kept, kept, undefined]);
 });
+
+it("finds a grant by its label, project or service, unless the reader can't see names", () => {
+  const details = { label: 'trace-1', project: 'apollo', via: 'web' };
+  const grants = [grant('g1'), { ...grant('g2'), ...details }];
+  for (const q of Object.values(details)) {
+    expect(pageOf(grants, { q }).rows).toMatchObject([{ id: 'g2', ...details }]);
+    expect(pageOf(grants, { q }, { seesNames: false }).total).toBe(0);
+  }
+  const { rows } = pageOf(grants, {});
+  expect(publicAnswer('grants', { rows }, true).rows[1]).toMatchObject(details);
+  expect(JSON.stringify(publicAnswer('grants', { rows }, false))).not.toMatch(/trace|apollo|web/);
+});

@@ -23,7 +23,7 @@ const userIn = (line: string): string | undefined => cellsOf(line)[Object.keys(r
 it('has a cell for each column, and lines that end as RFC 4180 says', () => {
   expect(recordCsvHeader).toMatch(/^n,at,kind,feature,.*[^,]\r\n$/);
   expect(recordCsvLine(denied)).toBe(
-    '7,2026-12-17T09:00:00.000Z,denied,compare,,1,ana,ws7,,,,,,,NO_SEATS,,,,,,,,,,,,,,,,,,\r\n',
+    '7,2026-12-17T09:00:00.000Z,denied,compare,,1,ana,ws7,,,,,,,NO_SEATS,,,,,,,,,,,,,,,,,,,,\r\n',
   );
   expect(cellsOf(recordCsvLine(denied))).toHaveLength(cellsOf(recordCsvHeader).length);
 });
@@ -38,6 +38,10 @@ it.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1+1', '=HYPERLINK("http://evil.exam
     expect(userIn(recordCsvLine({ ...denied, user }))).toBe(`'${user}`);
   },
 );
+
+it("ends with a service's account and the label, which stays text", () => {
+  expect(cellsOf(recordCsvLine({ ...denied, via: 'web', label: '=1+1' })).slice(-2)).toEqual(['web', "'=1+1"]);
+});
 
 it('escapes control characters, which a terminal would interpret', () => {
   expect(userIn(recordCsvLine({ ...denied, user: '\t=1\r\n\u001b[2J\u202e' }))).toBe(
@@ -61,5 +65,5 @@ it('uses one column for the end reason of grants and of queue entries', () => {
 it('names the suite or tokens that the seats are from', () => {
   const takes = { feature: 'units', version: '1.0', count: 4 };
   const seats = { grant: 'g1', feature: 'mesh', version: '3.0', count: 1, user: 'ana', host: 'h', inUse: 4, seats: 10 };
-  expect(recordCsvLine({ n: 8, at: '', kind: 'granted', ...seats, takes })).toMatch(/,units,4,,,,,,,,,\r\n$/);
+  expect(recordCsvLine({ n: 8, at: '', kind: 'granted', ...seats, takes })).toMatch(/,units,4,,,,,,,,,,,\r\n$/);
 });

@@ -56,6 +56,15 @@ async function keysIn(file: string): Promise<string[]> {
   return (await readFile(at(file), 'utf8')).match(/lic-user-\S+/g) ?? [];
 }
 
+it("issues a service's key once, lists it, and keeps it when leavers are removed", async () => {
+  const add = () => user('add', 'web', '--service', '-o', at('key'), '--json');
+  expect(JSON.parse((await add()).stdout)).toMatchObject({ changed: true });
+  expect(JSON.parse((await add()).stdout)).toMatchObject({ changed: false });
+  await user('add', 'ann');
+  expect(await user('remove', '--except', await staff(['ann']))).toMatchObject({ code: 0 });
+  expect((await user('list')).stdout).toMatch(/^web +service /m);
+});
+
 it('issues a key, and lets the helpdesk remove it and see what remains', async () => {
   expect(await user('add', 'ann', '--expires', '90d')).toMatchObject({ code: 0, stdout: containing('lic-user-') });
   expect(await user('add', 'ann', '-o', at('key'))).toMatchObject({ code: 1, stderr: containing('--replace') });

@@ -1,0 +1,73 @@
+import { type Client, connectTo, createClient } from '@lic/client';
+import { holderFieldsVersion, personalAccessIdOf, personalPublicKeyOf } from '@lic/core/internal';
+import type { AdminRequest } from '@lic/protocol';
+import { expect, it } from 'vitest';
+import { onPair, type Pair } from './cluster.test.fixture.ts';
+import { accessOf, adminSecret, feature, vendorKey } from './office.ts';
+
+/** The customer's administrator, who hands each new key to a real client. */
+function administratorOf({ cluster, customer: { label, access } }: Pair) {
+  cluster.office.administered.add(label);
+  const transports = [cluster.balancers.transport(label)];
+  const options = { runtime: cluster.world.runtime('customer'), vendorKey, transports };
+  let secrets = 0;
+
+  async function send(request: AdminRequest): Promise<unknown> {
+    await using connection = await connectTo('mem://east:1', { ...options, access });
+    return (await connection.admin(request, adminSecret)).result;
+  }
+
+  async function issue(name: string, terms: { isService?: boolean; replace?: boolean } = {}): Promise<Client> {
+    const key = await personalPublicKeyOf(String(++secrets));
+    await send({ verb: 'userAdd', users: [{ name, key }], ...terms });
+    return createClient({
+      ...options,
+      servers: ['mem://east:1'],
+      access: accessOf(personalAccessIdOf(label, key)),
+      identity: { user: 'root', host: 'pod' },
+      booking: false,
+    });
+  }
+  return { send, issue };
+}
+
+it("lets only a service's key name users, also when keys are required and after a takeover", { tags: 'slow' }, () =>
+  onPair(async (pair) => {
+    const { send, issue } = administratorOf(pair);
+    await using service = await issue('web', { isService: true });
+    await using person = await issue('eve');
+    await send({ verb: 'userRequire', isRequired: true });
+    await expect(person.checkout(feature, { user: 'ann' })).rejects.toMatchObject({ code: 'KEY_OTHER_USER' });
+
+    pair.first.kill();
+    await pair.cluster.pass(15_000);
+    await using _grant = await service.checkout(feature, { user: 'ann', label: 'trace-1' });
+    expect(await send({ verb: 'grants', q: 'trace-1' })).toMatchObject({ rows: [{ user: 'ann', via: 'web' }] });
+    expect(await send({ verb: 'userKeys', names: ['web'] })).toMatchObject({
+      users: [{ isJob: true, isService: true, seats: 1 }],
+    });
+  }),
+);
+
+it('keeps the kind of a replaced key, but not of a removed one', { tags: 'slow' }, () =>
+  onPair(async (pair) => {
+    const { send, issue } = administratorOf(pair);
+    await issue('web', { isService: true });
+    await using replaced = await issue('web', { replace: true });
+    await (await replaced.checkout(feature, { user: 'ann' })).checkin();
+    await send({ verb: 'userRemove', names: ['web'] });
+    await using added = await issue('web');
+    await expect(added.checkout(feature, { user: 'ann' })).rejects.toMatchObject({ code: 'KEY_OTHER_USER' });
+  }),
+);
+
+it("neither issues a service's key nor explains its request under an earlier ledger version", { tags: 'slow' }, () =>
+  onPair(async (pair) => {
+    const { send, issue } = administratorOf(pair);
+    const refused = { details: { reason: 'LEDGER_VERSION' } };
+    await expect(issue('web', { isService: true })).rejects.toMatchObject(refused);
+    await expect(send({ verb: 'policyExplain', feature, user: 'ann', via: 'web' })).rejects.toMatchObject(refused);
+    await issue('web', { isService: false });
+    expect(await send({ verb: 'userKeys' })).toMatchObject({ users: [{ name: 'web', isJob: false }] });
+  }, holderFieldsVersion - 1),
+);
