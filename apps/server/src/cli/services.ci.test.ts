@@ -39,7 +39,7 @@ afterAll(async () => {
 const recordsOf = (label: string): Promise<unknown[]> =>
   until(`a record of ${label}`, async () => {
     const lines = (await triad.lic('report', 'export', '--label', label)).stdout.match(/.+/g);
-    return lines !== null && lines.map((line): unknown => JSON.parse(line));
+    return lines?.map((line): unknown => JSON.parse(line));
   });
 
 it("shows a service's users in the status, and their labels as text", async () => {
