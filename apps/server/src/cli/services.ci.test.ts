@@ -61,12 +61,13 @@ it('finds grants, queued checkouts and denials by their labels, for administrato
     'status',
     '--find',
     'trace-',
-    '-s',
+    '--servers',
     triad.addresses.join(),
     '--vendor-key',
     triad.vendorKey,
   );
-  expect(anonymous).toMatchObject({ code: 1, stdout: expect.stringContaining('only administrators') });
+  expect(anonymous).toMatchObject({ stdout: '', stderr: expect.stringContaining("administrator's secret") });
+  expect(await triad.lic('status', '--find', 'trace-9')).toMatchObject({ code: 1 });
 });
 
 it('finds a request in the usage record by its label, which a masked export omits', async () => {
@@ -83,7 +84,10 @@ it('records the label of a command and of an HTTP request', async () => {
   expect(await recordsOf('job-1')).toMatchObject([{ kind: 'consumed' }]);
 
   const { signal } = new AbortController();
-  await takeSeats(service, seatRequestOf(['mesh', 'view'], { count: 1, label: 'job-2' }), { signal });
+  await takeSeats(service, seatRequestOf(['mesh', 'view'], { count: 1, label: 'job-2' }), {
+    signal,
+    onQueued: () => {},
+  });
   expect(await recordsOf('job-2')).toMatchObject([{ feature: 'mesh' }, { feature: 'view' }]);
   expect(await triad.lic('checkout', 'cad', '--label', 'job-3')).toMatchObject({ code: 1 });
   expect(await recordsOf('job-3')).toMatchObject([{ kind: 'denied' }]);

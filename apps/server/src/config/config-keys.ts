@@ -301,7 +301,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['nothing', 'names'])
         .default('nothing')
         .describe(
-          'The information shown to users who are not [administrators](../operations/maintenance.md#administrators). With `names`, denial messages and `lic status` show who holds seats, so that users can contact each other.',
+          'The information shown to users who are not [administrators](../operations/maintenance.md#administrators). With `names`, denial messages and `lic status` show who holds seats, so that users can contact each other. The status then also shows projects, the accounts of services, and labels.',
         ),
       logLevel: z
         .enum(['debug', 'info', 'warn', 'error'])

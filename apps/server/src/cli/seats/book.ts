@@ -13,7 +13,7 @@ import { type ConnectOptions, clientOptions, type Purpose } from '../../remote/s
 import { queueReporter, sayRefused, seatVariables } from './run.ts';
 
 /** Options of `lic book`. */
-export interface BookOptions extends ConnectOptions, Purpose, Omit<QueueOptions, 'countMin' | 'shareKey'> {
+export interface BookOptions extends ConnectOptions, Purpose, Omit<QueueOptions, 'countMin' | 'shareKey' | 'label'> {
   readonly feature: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import { parseBySchema } from '@lic/core/internal';
 import { queryLimits } from '@lic/protocol/internal';
-import { callerSchema, denialPageSchema, grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
+import { denialPageSchema, grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
 import { print, style } from '../../output/print.ts';
 import { type AdminOptions, administering } from '../admin/admin.ts';
 import { printDenials, printGrants, printQueue } from './request-tables.ts';
@@ -9,11 +9,6 @@ interface Page<Row> {
   readonly rows: Row[];
   readonly total: number;
 }
-
-const hints = {
-  record: '`lic report export --label LABEL` finds earlier requests in the usage record.',
-  secret: 'only administrators can search names and labels. Run `lic login`, or use --token-file or LIC_ADMIN_TOKEN.',
-} as const;
 
 /** `lic status --find WORDS`: searches the grants, the queues and the latest denials. Exit code 1: nothing matches. */
 export function findRequests(words: string, options: AdminOptions): Promise<number> {
@@ -27,8 +22,7 @@ export function findRequests(words: string, options: AdminOptions): Promise<numb
     if (options.json === true) print(JSON.stringify({ ok: true, grants, queue, denials }));
     else if (total === 0) {
       print('No grant, queued checkout or recent denial matches.');
-      const { seesNames } = parseBySchema(callerSchema, (await ask({ verb: 'me' })).result);
-      print(`  Hint: ${seesNames ? hints.record : hints.secret}`);
+      print('  Hint: `lic report export --label LABEL` finds earlier requests in the usage record.');
     } else {
       print(`Grants: ${grants.total}, queued checkouts: ${queue.total}, recent denials: ${denials.total}`);
       printPage(grants, printGrants);
