@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING
 
 from ._client import Client
 from ._features import Feature
+from ._health import Health
 from ._held import SeatSource
 from ._request import Request
 from ._seat import Seat, Seats
@@ -55,6 +56,7 @@ __all__ = [
     "Consumption",
     "Denied",
     "Feature",
+    "Health",
     "InvalidArgument",
     "LicenseError",
     "NotTrusted",

@@ -8,7 +8,7 @@ from threading import Event
 from typing import TYPE_CHECKING, Callable, TypeVar, cast
 
 from ._arguments import ShortTraceback, invalid
-from ._calls import Call
+from ._call import Call
 from ._encoding import Message
 from ._repeats import Patience
 

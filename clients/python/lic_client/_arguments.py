@@ -8,6 +8,7 @@ from types import TracebackType
 from .errors import InvalidArgument, LicenseError
 
 NAME_CHARS_MAX = 128
+LABEL_CHARS_MAX = 256
 COUNT_MAX = 1_000_000
 WAIT_S_MAX = 86_400
 
@@ -24,6 +25,15 @@ def name(argument: str, value: object) -> str:
 
 def optional_name(argument: str, value: object) -> str | None:
     return None if value is None else name(argument, value)
+
+
+def optional_text(argument: str, value: object, least: int, most: int) -> str | None:
+    """Measures it in UTF-16 code units, as the servers do."""
+    if value is None:
+        return None
+    if not isinstance(value, str) or not least <= len(value.encode("utf-16-le", "surrogatepass")) // 2 <= most:
+        raise invalid(argument, f"must be a string of {least} to {most} characters, not {value!r:.40}")
+    return value
 
 
 def count(argument: str, value: object, most: int = COUNT_MAX) -> int:

@@ -11,12 +11,13 @@ from functools import partial
 from typing import TYPE_CHECKING, AsyncIterator, Callable, Sequence, cast
 
 from . import _arguments as checked
-from ._calls import Call
+from ._call import Call
 from ._client import Client, Result
 from ._consumption import Consumption, consumption_of
 from ._encoding import Message
 from ._features import Feature
-from ._request import Request
+from ._health import Health
+from ._request import Request, holder_of
 from ._seat import Seat, Seats
 from .errors import LicenseError
 
@@ -48,6 +49,9 @@ class AsyncClient:
         released_at: str | None = None,
         display: str | None = None,
         share_key: str | None = None,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
         wait: float = 0,
         on_queued: Callable[[int], object] | None = None,
         on_change: Callable[[Seat], object] | None = None,
@@ -63,16 +67,23 @@ class AsyncClient:
             display=display,
             share_key=share_key,
         )
-        call = self._client._checkout_call([request], wait, or_borrowed)
+        call = self._client._checkout_call([request], holder_of(user, project, label), wait, or_borrowed)
         async with self._holding(call, on_queued, on_change) as seats:
             yield seats[0]
 
     @asynccontextmanager
     async def seats(
-        self, requests: Sequence[Request | str], *, on_change: Callable[[Seat], object] | None = None
+        self,
+        requests: Sequence[Request | str],
+        *,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
+        on_change: Callable[[Seat], object] | None = None,
     ) -> AsyncIterator[Seats]:
         """Holds several features during an `async with` statement. See `Client.seats`."""
-        async with self._holding(self._client._checkout_call(requests), None, on_change) as seats:
+        call = self._client._checkout_call(requests, holder_of(user, project, label))
+        async with self._holding(call, None, on_change) as seats:
             yield seats
 
     async def consume(
@@ -83,10 +94,22 @@ class AsyncClient:
         count_min: int | None = None,
         version: str | None = None,
         released_at: str | None = None,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
     ) -> Consumption:
         """See `Client.consume`."""
         request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
-        return consumption_of(await self._ask(self._client._consume_call(request), None))
+        call = self._client._consume_call(request, holder_of(user, project, label))
+        return consumption_of(await self._ask(call, None))
+
+    async def connect(self) -> None:
+        """See `Client.connect`."""
+        await self._ask(self._client._connect_call(), None)
+
+    def health(self) -> Health:
+        """See `Client.health`. It returns immediately, so it needs no `await`."""
+        return self._client.health()
 
     async def features(self) -> list[Feature]:
         """See `Client.features`."""

@@ -4,28 +4,24 @@ from __future__ import annotations
 
 import itertools
 import math
-from collections import deque
-from typing import TYPE_CHECKING, Callable, Sequence
+from collections import OrderedDict
+from typing import Callable
 
+from ._awaited import Awaited
 from ._blocked_time import BlockedTime
+from ._call import Call
 from ._checks import Cover, Unverified, check_new
-from ._coverage import Claim, NotCovered, Use
+from ._coverage import Claim, NotCovered
 from ._encoding import Message, random_id
 from ._held import ACCIDENTS, Held
 from ._holdings import Holdings
 from ._issuer import Issuer, Origin
 from ._lease import Clock
 from ._link import LOOKUP_S_MAX
-from ._mailbox import Mailbox
 from ._seat import Holding
 from ._trust import distrust
 from .errors import Denied, LicenseError, SeatLost
 
-if TYPE_CHECKING:
-    from ._borrow_source import BorrowSource
-
-# For how long a call looks for a server, unless the program says otherwise.
-TIMEOUT_S = 10
 # The client ends a wait later than the servers, since their denial says more.
 WAIT_GRACE_S = 1
 # The minimum pause before a waiting checkout asks again whether checkouts are open.
@@ -36,76 +32,6 @@ REPEATS_MAX = 3
 GRANTS_MAX = 3
 # Multiplies the timeout while a server is slow to welcome, which is a sign of load (guarantee F4 Finding control).
 BUSY_WAIT_FACTOR = 3
-# The servers remember a consumption for 5 minutes. A later repeat would use the units twice.
-CONSUME_S_MAX = 120
-
-
-class Call:
-    """A request, and its result. Only the program's own calls have a timeout. Times are monotonic."""
-
-    def __init__(self, body: Message, timeout_s: float = math.inf, wait_until: float | None = None) -> None:
-        self.body, self.timeout_s, self.wait_until = body, timeout_s, wait_until
-        # When it was first sent, and how many calls were sent before it.
-        self.sent_at = self.order = math.inf
-        self.began_at = self.deadline = math.inf
-        # For the caller's thread: positions in the queue, then the result.
-        self.updates: Mailbox[int | Message | LicenseError] = Mailbox()
-        # Wakes a caller that can't block on `updates`. It must neither block nor raise.
-        self.on_update: Callable[[], None] = lambda: None
-        self.position: int | None = None
-        # One for each feature that the servers have granted.
-        self.holdings: list[Holding] = []
-        # The result of a checkout, from whichever source, and the borrow that it may fall back to.
-        self.seats: Sequence[Held] = []
-        self.fallback: BorrowSource | None = None
-        # Gives back the units or the borrow, if the caller stops waiting just as they arrive.
-        self.undo: Callable[[], None] = lambda: None
-        # A `consumed` answer that awaits its check, and the units once the check has passed.
-        self.consumed: tuple[Origin, Message] | None = None
-        self.units: Use | None = None
-        self.repeats = 0
-        self.ended_grants = 0
-        self.is_abandoned = self.is_retake = False
-        # An abandoned checkout has got seats ahead of this request, which may be denied for lack of them.
-        self.is_displaced = False
-        # For a return: the key of the server that has signed the borrow, if the file has a token.
-        self.lender: str | None = None
-
-    @property
-    def was_sent(self) -> bool:
-        return self.sent_at < math.inf
-
-    @property
-    def takes(self) -> bool:
-        """Whether it takes seats or units. Only such a request can begin a session."""
-        return self.body["t"] in ("checkout", "consume", "borrow")
-
-    @property
-    def gives_back(self) -> bool:
-        return self.body["t"] in ("checkin", "acknowledge", "goodbye")
-
-    @property
-    def needs_session(self) -> bool:
-        return self.body["t"] not in ("return", "present", "status")
-
-    @property
-    def items(self) -> list[Message]:
-        """The request for each feature. Each uses one sequence number."""
-        return [self.body, *self.body.get("more", ())]
-
-    @property
-    def return_id(self) -> str | None:
-        """The id of its borrow or consumption, which a `return` names."""
-        return self.body.get("consumption") or self.body.get("borrow")
-
-    def report(self, update: int | Message | LicenseError) -> None:
-        self.updates.put(update)
-        self.on_update()
-
-    def report_position(self, position: int | None) -> None:
-        if position is not None and position != self.position:
-            self.position = position
-            self.report(position)
 
 
 class Calls:
@@ -117,41 +43,37 @@ class Calls:
         self.blocked = BlockedTime()
         # The server that messages come from.
         self.issuer: Issuer | None = None
-        self.unsent: deque[Call] = deque()
+        # A set that keeps the order of the calls.
+        self.unsent: OrderedDict[Call, None] = OrderedDict()
         # Entries in the servers' queues, by the sequence number of the checkout.
         self.queued: dict[int, Call] = {}
-        # Checkouts that wait for the servers to open. Each is repeated at its deadline.
-        self.postponed: set[Call] = set()
-        # A set that keeps the order of the calls.
-        self.awaited: dict[Call, None] = {}
+        self.awaited = Awaited()
+        # How often an abandoned checkout has got seats.
+        self._displacements = 0
         self._orders = itertools.count()
         # Of the last call that was answered.
         self._answered_at, self._answered_order = -math.inf, math.inf
 
-    @property
-    def awaits_answer(self) -> bool:
-        """Whether the timeout of a call is running."""
-        waiting_for_seats = self.postponed.union(self.queued.values())
-        return any(call.timeout_s < math.inf and call not in waiting_for_seats for call in self.awaited)
-
     def add(self, call: Call) -> None:
         if call.is_abandoned:
             return
-        call.is_displaced = False
+        call.displacements = self._displacements
         self.blocked.expect_step(self._clock().monotonic)
         call.began_at = min(call.began_at, self._clock().monotonic)
         call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
-        self.unsent.append(call)
-        self.awaited[call] = None
+        if call.body["t"] != "connect":
+            self.unsent[call] = None
+        self.awaited.add(call)
 
     def take_unsent(self, call: Call) -> None:
-        self.unsent.remove(call)
+        del self.unsent[call]
         self._discount_own_queue(call)
         if not call.was_sent:
             call.sent_at, call.order = self._clock().monotonic, next(self._orders)
+        self.awaited.update(call)
 
     def finish(self, call: Call, result: Message | LicenseError) -> None:
-        self.awaited.pop(call, None)
+        self.awaited.discard(call)
         call.report(result)
 
     def release(self, holding: Holding, call: Call) -> None:
@@ -161,7 +83,7 @@ class Calls:
         if self.holdings.by_id.get(grant) is not holding:
             self.finish(call, {})
             return
-        del self.holdings.by_id[grant]
+        self.holdings.remove(holding)
         call.body = {"t": "acknowledge", "grants": [grant]} if holding.is_ending else {"t": "checkin", "grant": grant}
         self.add(call)
 
@@ -170,17 +92,19 @@ class Calls:
         if call.is_abandoned:
             return
         call.is_abandoned = True
-        self.awaited.pop(call, None)
-        self.postponed.discard(call)
-        if call in self.unsent:
-            self.unsent.remove(call)
+        self.awaited.discard(call)
+        self.unsent.pop(call, None)
         self._give_back(call)
-        for seq in [seq for seq, queued in self.queued.items() if queued is call]:
-            self.add(Call({"t": "cancel", "checkoutSeq": seq}))
+        if call.queue_seq is not None:
+            self.add(Call({"t": "cancel", "checkoutSeq": call.queue_seq}))
+
+    def fail(self, call: Call, error: LicenseError) -> None:
+        self.abandon(call)
+        call.report(error)
 
     def fail_all(self, error: Callable[[], LicenseError]) -> None:
         for call in [call for call in self.awaited if call.timeout_s < math.inf]:
-            self._fail(call, error())
+            self.fail(call, error())
 
     def poll(
         self,
@@ -197,28 +121,29 @@ class Calls:
         `resolved_at` is the same for the resolver's answer to a slow lookup.
         """
         self._check_all()
-        for call in list(self.awaited):
+        for call in list(self.awaited.offered):
             if any(one.ended for one in call.holdings):
                 self._ended_early(call)
             elif call.holdings and all(one.is_fresh for one in call.holdings):
                 self.finish(call, {})
-            elif call.body["t"] == "consume" and now >= call.sent_at + CONSUME_S_MAX:
-                self._fail(call, unavailable(now - call.began_at))
-            elif now < call.deadline:
-                continue
-            elif call in self.postponed:
-                self.postponed.remove(call)
-                call.deadline = math.inf
+        for call in self.awaited.agenda.due(now):
+            if now >= call.repeatable_until:
+                self.fail(call, unavailable(now - call.began_at))
+            elif call.is_postponed:
+                call.is_postponed, call.deadline = False, math.inf
                 self.add(call)
-            elif call in self.queued.values():
-                self._fail(call, wait_over(call) if is_bound else unavailable(now - call.began_at))
+            elif call.queue_seq is not None:
+                self.fail(call, wait_over(call) if is_bound else unavailable(now - call.began_at))
             elif self._is_overdue(call, now, welcomed_at, resolved_at):
-                self._fail(call, unavailable(now - call.began_at))
+                self.fail(call, unavailable(now - call.began_at))
+            else:
+                self.awaited.agenda.put(call, min(call.deadline + self._blocked_s(call), call.repeatable_until))
 
     def answered(self, call: Call, answer: Message) -> None:
         self._answered_at, self._answered_order = self._clock().monotonic, call.order
         if call.body["t"] == "cancel":
-            checkout = self.queued.pop(call.body["checkoutSeq"], None)
+            seq = call.body["checkoutSeq"]
+            checkout = self._leave_queue(seq) if seq in self.queued else None
             if checkout is not None and answer["t"] == "granted":
                 self._granted(checkout, answer)
             self.finish(call, answer)
@@ -230,27 +155,29 @@ class Calls:
             self._denied(call, answer["denial"])
         elif answer["t"] == "queued":
             self.queued[answer["seq"]] = call
-            call.is_displaced = False
+            call.queue_seq = answer["seq"]
             call.deadline = max(call.wait_until or 0, self._clock().monotonic) + WAIT_GRACE_S
             call.report_position(answer["place"]["position"])
             if call.is_abandoned:
                 self.add(Call({"t": "cancel", "checkoutSeq": answer["seq"]}))
         else:
             self.finish(call, answer)
+        self.awaited.update(call)
 
     def notice(self, message: Message) -> None:
         """Handles a message that answers no request. Idempotent."""
         if message["t"] in ("granted", "denied") and message["seq"] in self.queued:
-            self.answered(self.queued.pop(message["seq"]), message)
+            self.answered(self._leave_queue(message["seq"]), message)
         elif message["t"] in ("ending", "ended"):
             for end in message["grants"]:
                 self.end(end["grant"], end, is_over=message["t"] == "ended")
 
     def end(self, grant: str, why: Message, is_over: bool) -> None:
-        holding = self.holdings.by_id.pop(grant, None) if is_over else self.holdings.by_id.get(grant)
-        if holding is not None:
+        if (holding := self.holdings.by_id.get(grant)) is not None:
             holding.is_ending = True
-            holding.end(why["reason"], why.get("note"))
+            self.holdings.end(holding, why["reason"], why.get("note"))
+            if is_over:
+                self.holdings.remove(holding)
 
     def resumed(self, answer: Message) -> None:
         """The answer lists everything that still exists."""
@@ -279,7 +206,7 @@ class Calls:
         self._queue_again(set(self.queued))
         # The next session must not give back this session's grants.
         for call in [call for call in self.unsent if call.body["t"] in ("checkin", "acknowledge", "cancel")]:
-            self.unsent.remove(call)
+            del self.unsent[call]
             self.finish(call, {})
 
     def _discount_own_queue(self, call: Call) -> None:
@@ -292,7 +219,10 @@ class Calls:
         busy_deadline = call.deadline + (BUSY_WAIT_FACTOR - 1) * call.timeout_s
         lookup_deadline = min(call.deadline + LOOKUP_S_MAX, resolved_at + call.timeout_s)
         deadline = max(call.deadline, min(busy_deadline, welcomed_at + call.timeout_s), lookup_deadline)
-        return now >= deadline + self.blocked.extension_s(call.deadline - call.timeout_s)
+        return now >= deadline + self._blocked_s(call)
+
+    def _blocked_s(self, call: Call) -> float:
+        return self.blocked.extension_s(call.deadline - call.timeout_s)
 
     def _ended_early(self, call: Call) -> None:
         """A grant has ended before the program got it, so another user may have its seats."""
@@ -300,13 +230,18 @@ class Calls:
         ended = [one for one in call.holdings if one.ended]
         decided = [one for one in ended if one.ended not in ACCIDENTS]
         if decided or call.ended_grants >= GRANTS_MAX:
-            self._fail(call, grant_ended((decided or ended)[0]))
+            self.fail(call, grant_ended((decided or ended)[0]))
         else:
             self._repeat(call)
 
     def _queue_again(self, lost_entries: set[int]) -> None:
         for seq in sorted(lost_entries):
-            self.add(self.queued.pop(seq))
+            self.add(self._leave_queue(seq))
+
+    def _leave_queue(self, seq: int) -> Call:
+        call = self.queued.pop(seq)
+        call.queue_seq, call.displacements = None, self._displacements
+        return call
 
     def _origin_of(self, answer: Message) -> Origin:
         assert self.issuer is not None
@@ -318,12 +253,10 @@ class Calls:
         offers = list(zip(call.items, grants))
         for request, grant in offers:
             if grant["id"] not in by_id:
-                by_id[grant["id"]] = Holding(request, grant, origin, self.holdings.lease)
-                call.holdings.append(by_id[grant["id"]])
+                call.holdings.append(self.holdings.add(request, grant, origin))
         if call.is_abandoned:
             self._give_back(call)
-            for later in self.awaited.keys() - self.queued.values():
-                later.is_displaced = True
+            self._displacements += 1
         elif len(call.holdings) < len(offers):
             self._refuse(call, NotCovered("REQUEST", "It issued the same grant id twice."))
         elif any(grant.get("notOpen") for grant in grants):
@@ -339,7 +272,7 @@ class Calls:
     def _check_all(self) -> None:
         for holding in self.holdings.review():
             self.release(holding, Call({}))
-        for call in list(self.awaited):
+        for call in list(self.awaited.offered):
             if call.consumed is not None:
                 self._check_units(call, *call.consumed)
             elif call.holdings:
@@ -348,9 +281,9 @@ class Calls:
     def _check_grants(self, call: Call) -> None:
         """Each grant is checked together with those before it. One refusal gives all of them back."""
         for holding in (one for one in call.holdings if one.cover is None):
-            verdict = check_new(holding.origin, holding.claim, self._clock().wall_ms, self.holdings.uses())
+            verdict = check_new(holding.origin, holding.claim, self._clock().wall_ms, self.holdings.tally)
             if isinstance(verdict, Cover):
-                holding.cover, holding.lease = verdict, self.holdings.lease
+                self.holdings.cover(holding, verdict)
                 continue
             # The server of an ended grant may be gone, so the fetch is not awaited.
             if verdict is not None or holding.ended is not None:
@@ -359,10 +292,10 @@ class Calls:
 
     def _check_units(self, call: Call, origin: Origin, answer: Message) -> None:
         claim = Claim("consumption", call.body, answer["consumption"])
-        verdict = check_new(origin, claim, self._clock().wall_ms, self.holdings.uses())
+        verdict = check_new(origin, claim, self._clock().wall_ms, self.holdings.tally)
         if isinstance(verdict, Cover):
             call.units = verdict.terms.use
-            self.holdings.count_units(call.units)
+            self.holdings.tally.count(call.units)
             self.finish(call, answer)
         elif verdict is not None:
             self._refuse(call, verdict)
@@ -375,10 +308,10 @@ class Calls:
         if isinstance(verdict, NotCovered):
             details = {"reason": verdict.reason, "feature": call.body["feature"]}
             message = f"The license does not cover what the server has granted. {verdict.message}"
-            self._fail(call, Denied("NOT_COVERED", message, details))
+            self.fail(call, Denied("NOT_COVERED", message, details))
         elif verdict.error is not None or call.repeats >= REPEATS_MAX:
             why = verdict.error or distrust("it granted seats under a license that it did not send")
-            self._fail(call, type(why)(why.code, why.message))
+            self.fail(call, type(why)(why.code, why.message))
         else:
             self._repeat(call)
 
@@ -393,26 +326,21 @@ class Calls:
         for holding in call.holdings:
             self.release(holding, Call({}))
         if call.units is not None:
-            self.holdings.count_units(call.units, -1)
+            self.holdings.tally.count(call.units, -1)
         if call.was_sent and call.body["t"] in ("consume", "borrow"):
             self.add(Call({"t": "return", "borrow": call.return_id}))
 
     def _denied(self, call: Call, denial: Message) -> None:
         """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""
         opens_at = self._clock().monotonic + max(denial.get("leftMs", 0) / 1000, OPENING_PAUSE_S_MIN)
-        if call.is_displaced:
+        if call.displacements < self._displacements:
             # The repeat follows the checkin of those seats.
             self.add(call)
         elif denial["code"] == "NOT_OPEN_YET" and not call.is_abandoned and opens_at < (call.wait_until or -math.inf):
-            call.deadline = opens_at
-            self.postponed.add(call)
+            call.is_postponed, call.deadline = True, opens_at
             call.report_position(1)
         else:
             self.finish(call, Denied(denial["code"], denial["message"], denial))
-
-    def _fail(self, call: Call, error: LicenseError) -> None:
-        self.abandon(call)
-        call.report(error)
 
 
 def grant_ended(seat: Held) -> SeatLost:

@@ -6,10 +6,11 @@ Each function returns None while it waits for a fetch, and is then called again.
 
 from __future__ import annotations
 
-from typing import NamedTuple, Sequence
+from typing import NamedTuple
 
-from ._coverage import Claim, Covered, NotCovered, Use, check_coverage, check_request
+from ._coverage import Claim, Covered, NotCovered, check_coverage, check_request
 from ._issuer import License, Origin
+from ._tally import Tally
 from .errors import NotTrusted
 
 
@@ -26,9 +27,7 @@ class Unverified(NamedTuple):
     error: NotTrusted | None
 
 
-def check_new(
-    origin: Origin, claim: Claim, now_ms: float, held: Sequence[Use]
-) -> Cover | NotCovered | Unverified | None:
+def check_new(origin: Origin, claim: Claim, now_ms: float, held: Tally) -> Cover | NotCovered | Unverified | None:
     """Checks the seats or units that a server has just granted."""
     if mismatch := check_request(claim):
         return mismatch
@@ -46,9 +45,7 @@ def check_new(
     return coverage
 
 
-def check_held(
-    origin: Origin, claim: Claim, own: Cover, now_ms: float, others: Sequence[Use]
-) -> Cover | NotCovered | None:
+def check_held(origin: Origin, claim: Claim, own: Cover, now_ms: float, others: Tally) -> Cover | NotCovered | None:
     """Decides whether this server may extend the lease of a held grant, and under which license."""
     license = origin.license
     refusal = NotCovered("FEATURE", "The license of the server could not be verified.")

@@ -16,13 +16,14 @@ from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 from . import _arguments as checked
 from ._activation_calls import ActivationCalls
 from ._arguments import ShortTraceback
-from ._calls import TIMEOUT_S, Call
+from ._call import TIMEOUT_S, Call
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
 from ._features import Feature
+from ._health import Health
 from ._lease import system_clock
 from ._log import INFO, log
-from ._request import Request, fields_of
+from ._request import Request, fields_of, holder_of
 from ._router import Routing
 from ._runner import Runner, Wait
 from ._seat import Seat, Seats
@@ -150,6 +151,9 @@ class Client(ActivationCalls):
         released_at: str | None = None,
         display: str | None = None,
         share_key: str | None = None,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
         wait: float = 0,
         on_queued: Callable[[int], object] | None = None,
         on_change: Callable[[Seat], object] | None = None,
@@ -163,6 +167,9 @@ class Client(ActivationCalls):
             version: The lowest licensed version that is acceptable.
             released_at: The release date of the product, such as "2026-11-24", for licenses that cover releases.
             display, share_key: Values by which a license may share seats.
+            user, project: Whom a service takes the seats for. Each defaults to the client's. Servers that don't support
+                them cause `UPGRADE_REQUIRED`. Local licenses and borrows ignore them.
+            label: Free text of up to 256 characters for finding this operation, such as a trace id.
             wait: For how many seconds to wait in the queue, or for the servers to open. Ctrl-C leaves the queue.
             on_queued: Called in this thread with the position, when the checkout enters the queue and when a
                 server reports another.
@@ -181,7 +188,7 @@ class Client(ActivationCalls):
                 display=display,
                 share_key=share_key,
             )
-            call = self._checkout_call([request], wait, or_borrowed)
+            call = self._checkout_call([request], holder_of(user, project, label), wait, or_borrowed)
             return self._take_seats(call, on_change, on_queued, cancel)[0]
 
     # The name in the protocol and in the other clients.
@@ -191,13 +198,19 @@ class Client(ActivationCalls):
         self,
         requests: Sequence[Request | str],
         *,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
         on_change: Callable[[Seat], object] | None = None,
         cancel: Event | None = None,
     ) -> Seats:
-        """Checks out several features, all or none, without waiting. A name stands for one seat of that feature."""
+        """Checks out several features, all or none, without waiting. A name stands for one seat of that feature.
+
+        `user`, `project` and `label` are those of `seat`, and apply to all features.
+        """
         with ShortTraceback():
             checked.callbacks(on_change=on_change)
-            call = self._checkout_call(requests)
+            call = self._checkout_call(requests, holder_of(user, project, label))
             return self._take_seats(call, on_change, None, cancel)
 
     def consume(
@@ -208,13 +221,31 @@ class Client(ActivationCalls):
         count_min: int | None = None,
         version: str | None = None,
         released_at: str | None = None,
+        user: str | None = None,
+        project: str | None = None,
+        label: str | None = None,
     ) -> Consumption:
         """Uses up units of a metered feature, exactly once. Arguments and exceptions are those of `seat`."""
         from ._consumption import consumption_of
 
         with ShortTraceback():
             request = Request(feature, count=count, count_min=count_min, version=version, released_at=released_at)
-            return self._ask(self._consume_call(request), consumption_of)
+            return self._ask(self._consume_call(request, holder_of(user, project, label)), consumption_of)
+
+    def connect(self, *, cancel: Event | None = None) -> None:
+        """Waits until the client is `available`, and takes no seat. Raises what `seat` would if no source can be used.
+
+        Other calls connect on their own, so use it to find a wrong address at startup.
+        """
+        with ShortTraceback():
+            self._ask(self._connect_call(), lambda _: None, cancel=cancel)
+
+    def health(self) -> Health:
+        """Whether the client can ask for seats, for a readiness probe. It returns immediately, and never raises.
+
+        After the first call of `health` or `connect`, the client keeps a connection to the leader even while idle.
+        """
+        return self._runner.health()
 
     def features(self) -> list[Feature]:
         """The licensed features of all sources that answer, also expired ones. It takes no seat and starts no trial."""
@@ -342,9 +373,11 @@ class Client(ActivationCalls):
 
         return finish if waits else lambda: None
 
-    def _checkout_call(self, requests: Sequence[Request | str], wait: float = 0, or_borrowed: object = None) -> Call:
+    def _checkout_call(
+        self, requests: Sequence[Request | str], holder: Message, wait: float = 0, or_borrowed: object = None
+    ) -> Call:
         wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
-        call = Call({"t": "checkout", **fields_of(requests)}, self._timeout_s, wait_until)
+        call = Call({"t": "checkout", **fields_of(requests), **holder}, self._timeout_s, wait_until)
         if or_borrowed is not None:
             # So that the thread of the files imports nothing, during which a fork would inherit a lock.
             __import__("datetime")
@@ -364,8 +397,11 @@ class Client(ActivationCalls):
     def _features_call(self) -> Call:
         return Call({"t": "features"}, self._timeout_s)
 
-    def _consume_call(self, request: Request) -> Call:
-        return Call({"t": "consume", "consumption": random_id(16), **fields_of([request])}, self._timeout_s)
+    def _connect_call(self) -> Call:
+        return Call({"t": "connect"}, self._timeout_s)
+
+    def _consume_call(self, request: Request, holder: Message) -> Call:
+        return Call({"t": "consume", "consumption": random_id(16), **fields_of([request]), **holder}, self._timeout_s)
 
     def _borrowing(self, file: str | os.PathLike[str]) -> Borrowing:
         from ._borrow_file import borrow_file
@@ -427,7 +463,7 @@ class Client(ActivationCalls):
                 return call.updates.get(timeout=wake_s)
             if self._runner.is_forked and (refusal := self._runner.refusal()):
                 return refusal
-        raise Cancelled("CANCELLED", "The checkout was cancelled.")
+        raise Cancelled("CANCELLED", "The call was cancelled.")
 
 
 def _booking_key(given_key: object) -> str | None:

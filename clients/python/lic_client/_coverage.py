@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import math
-from typing import Iterable, Literal, NamedTuple, Sequence
+from functools import partial
+from typing import Callable, Iterable, Literal, NamedTuple
 
 from ._encoding import Message
 from ._entitlements import Entitlements, Pool, Source
+from ._tally import PoolKey, Share, Tallied, Tally, Use
 from ._terms import DAY_MS, day_text, end_ms, end_text, parse_version, start_ms
 
 # The client's clock may be ahead of license time by this much.
@@ -21,21 +23,6 @@ class Claim(NamedTuple):
     kind: Literal["grant", "consumption", "borrow", "renewal"]
     request: Message
     answer: Message
-
-
-class Share(NamedTuple):
-    """Uses of a pool with an equal `Share` share their seats, up to `sharers_max` at a time, or any number for 0."""
-
-    key: tuple[object, ...]
-    sharers_max: int
-
-
-class Use(NamedTuple):
-    """The seats, tokens or units that a claim takes. For units, `pool` also identifies the period."""
-
-    pool: tuple[object, ...]
-    amount: int
-    share: Share | None = None
 
 
 class Covered(NamedTuple):
@@ -55,17 +42,17 @@ class NotCovered(NamedTuple):
     message: str
 
 
-def check_coverage(licensed: Entitlements, claim: Claim, now_ms: float, held: Sequence[Use]) -> Covered | NotCovered:
-    """`held` lists the client's current uses. Only the expiry is compared with `now_ms`."""
+def check_coverage(licensed: Entitlements, claim: Claim, now_ms: float, held: Tally) -> Covered | NotCovered:
+    """`held` has the client's current uses. Only the expiry is compared with `now_ms`."""
     if claim.kind != "renewal" and (mismatch := check_request(claim)):
         return mismatch
     feature, version = claim.answer["feature"], claim.answer["version"]
     if feature not in licensed:
         return NotCovered("FEATURE", f'"{feature}" is not licensed.')
-    held = [in_licensed_pool(licensed, use) for use in held]
+    tallied = partial(held.with_use, licensed_pool=partial(licensed_pool, licensed))
     refusals = []
     for source in _sources_for(licensed[feature], claim):
-        coverage = _check_source(source, claim, now_ms, held)
+        coverage = _check_source(source, claim, now_ms, tallied)
         if isinstance(coverage, Covered):
             return coverage
         refusals.append(coverage)
@@ -112,17 +99,19 @@ def _sources_for(sources: list[Source], claim: Claim) -> list[Source]:
     return [one for one in serving if claim.kind == "renewal" or _version_of(one) == _version_of(serving[0])]
 
 
-def in_licensed_pool(licensed: Entitlements, use: Use) -> Use:
+def licensed_pool(licensed: Entitlements, pool: PoolKey) -> PoolKey:
     """Seats of a pool that the license no longer has count against its next higher version."""
-    name, version, *period = use.pool
+    name, version, *period = pool
     own = [source for source in licensed.get(str(name), ()) if source.price is None]
-    if period or not isinstance(version, tuple) or any(source.pool.key == use.pool for source in own):
-        return use
+    if period or not isinstance(version, tuple) or any(source.pool.key == pool for source in own):
+        return pool
     serving = _serving(own, version)
-    return use._replace(pool=serving[0].pool.key) if serving else use
+    return serving[0].pool.key if serving else pool
 
 
-def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Use]) -> Covered | NotCovered:
+def _check_source(
+    source: Source, claim: Claim, now_ms: float, tallied: Callable[[Use], Tallied]
+) -> Covered | NotCovered:
     pool, terms, use = source.pool, source.pool.terms, _use_of(source, claim)
     if claim.kind == "renewal":
         refusal = _check_expiry(pool, now_ms)
@@ -132,7 +121,7 @@ def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Us
             or check_release(terms, claim)
             or _check_expiry(pool, now_ms)
             or _check_borrow(pool, claim, use)
-            or _check_count(pool, use, held, _most_at_once(pool, claim, now_ms - CLOCK_AHEAD_MS_MAX))
+            or _check_count(pool, use, tallied(use), _most_at_once(pool, claim, now_ms - CLOCK_AHEAD_MS_MAX))
         )
     if refusal is not None:
         return refusal
@@ -151,8 +140,10 @@ def _check_source(source: Source, claim: Claim, now_ms: float, held: Sequence[Us
 
 def _use_of(source: Source, claim: Claim) -> Use:
     pool, amount = source.pool, claim.answer["count"] * (source.price or 1)
+    if claim.kind == "grant":
+        return Use(pool.key, amount, _share_of(pool.terms, claim.request), claim.request.get("user"))
     if claim.kind != "consumption":
-        return Use(pool.key, amount, _share_of(pool.terms, claim.request) if claim.kind == "grant" else None)
+        return Use(pool.key, amount)
     # Units that never reset count from the start of their license. Other periods follow the servers' license time.
     metered = pool.terms.get("metered")
     period = pool.terms.get("startsAt") if metered == "once" else claim.answer.get("resetsAtMs")
@@ -160,15 +151,21 @@ def _use_of(source: Source, claim: Claim) -> Use:
 
 
 def _share_of(terms: Message, request: Message) -> Share | None:
-    """User and host are the same for all grants of a client, so their values are not part of the key."""
+    """The host is the same for all grants of a client, so it is not part of the key."""
     if "named" in terms:
         fields, sharers_max = ["user"], 0
     else:
         fields = terms.get("sharedBy", ["user", "host"] if "suite" in terms else [])
         sharers_max = int(terms.get("sharersMax", 0))
     values = [request.get(name) for field, name in (("display", "display"), ("key", "shareKey")) if field in fields]
+    login = _login_of(request.get("user", "")) if "user" in fields else ""
     # A request that leaves out one of the fields shares with nobody.
-    return Share((frozenset(fields), *values), sharers_max) if fields and None not in values else None
+    return Share((frozenset(fields), login, *values), sharers_max) if fields and None not in values else None
+
+
+def _login_of(user: str) -> str:
+    """The client does not know the policy, so all names that any policy could treat as one user share their seats."""
+    return user.rpartition("\\")[2].partition("@")[0].lower().replace("ς", "σ")
 
 
 def _check_kind(terms: Message, claim: Claim) -> NotCovered | None:
@@ -219,31 +216,17 @@ def _check_borrow(pool: Pool, claim: Claim, use: Use) -> NotCovered | None:
     return None
 
 
-def _check_count(pool: Pool, use: Use, held: Sequence[Use], licensed: float) -> NotCovered | None:
+def _check_count(pool: Pool, use: Use, tallied: Tallied, licensed: float) -> NotCovered | None:
     terms, name = pool.terms, pool.terms["name"]
-    others = [other for other in held if other.pool == use.pool]
     if "named" in terms and use.amount > 1:
         return NotCovered("COUNT", f'"{name}" allows one seat per named user; got {use.amount}.')
-    if "named" in terms and sum(other.share == use.share for other in others) >= terms.get("sharersMax", math.inf):
+    if "named" in terms and tallied.sharers >= terms.get("sharersMax", math.inf):
         return NotCovered("COUNT", f'"{name}" allows {terms["sharersMax"]} checkouts per named user.')
-    seats = _seats_of([*others, use])
     # A grant that only shares held seats adds none, even if a smaller license has fewer than are held.
-    count = use.amount if seats == _seats_of(others) else seats
+    count = tallied.seats if tallied.added else use.amount
     if count <= licensed:
         return None
     return NotCovered("COUNT", f'The license limit for "{name}" is {licensed}; this client would hold {count}.')
-
-
-def _seats_of(uses: Iterable[Use]) -> int:
-    """Shared seats count as their best packing, so the sum never exceeds that of the servers."""
-    amounts: dict[Share | None, list[int]] = {}
-    for use in uses:
-        amounts.setdefault(use.share, []).append(use.amount)
-    # Each group of sharers takes the seats of its largest use.
-    return sum(
-        sum(sorted(ones, reverse=True)[:: 1 if share is None else share.sharers_max or len(ones)])
-        for share, ones in amounts.items()
-    )
 
 
 def _most_at_once(pool: Pool, claim: Claim, from_ms: float) -> float:

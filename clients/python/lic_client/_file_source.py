@@ -29,6 +29,9 @@ class FileSource(ABC):
     def features(self) -> list[Feature]:
         return []
 
+    def check_unexpired(self) -> None:
+        """Raises `EXPIRED` if all its features have expired."""
+
     def has_begun(self) -> bool:
         """Whether it has granted a seat on this machine before."""
         return self.is_in_use

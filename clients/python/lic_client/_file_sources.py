@@ -5,7 +5,7 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Callable, Sequence
 
-from ._calls import Call
+from ._call import Call
 from ._encoding import Message
 from ._file_source import FileSource
 from ._held import Held
@@ -33,7 +33,9 @@ class FileSources:
         def answer() -> Message:
             if call.body["t"] == "features":
                 return {"features": source.features()}
-            if not call.is_abandoned:
+            if call.body["t"] in ("connect", "health"):
+                source.check_unexpired()
+            elif not call.is_abandoned:
                 call.seats = source.checkout(call.items)
             return {}
 

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from typing import Literal, NamedTuple
+from typing import Callable, Literal, NamedTuple
 
 from ._coverage import Covered
 from ._encoding import Message
-from ._lease import Clock
+from ._lease import Clock, Cohort
 
 State = Literal["holding", "lost", "ended"]
 
@@ -37,6 +37,9 @@ class Held(ABC):
         self.note: str | None = None
         self.ended_after_lease = False
         self.active_at: float | None = None
+        self.waited_s = 0.0
+        # Any thread calls it after a change that `cohort` does not show. It must neither block nor raise.
+        self.on_change: Callable[[], None] = lambda: None
 
     @property
     @abstractmethod
@@ -47,6 +50,11 @@ class Held(ABC):
     @abstractmethod
     def is_confirmed(self) -> bool:
         """Whether the seats are held at this moment, unless they have ended."""
+
+    @property
+    def cohort(self) -> Cohort | None:
+        """None unless the seat is a server's."""
+        return None
 
     @property
     def has_outlived_lease(self) -> bool:
@@ -75,3 +83,4 @@ class Held(ABC):
         if self._ended is None:
             self.ended_after_lease = self.has_outlived_lease
             self.note, self._ended = note, reason
+            self.on_change()

@@ -30,6 +30,10 @@ class HostedTriad(Triad):
         self._look_at = -math.inf
         self._follow_record()
 
+    @property
+    def may_fail_early(self) -> bool:
+        return super().may_fail_early or bool(self._key.refusal or self._key.move_notice)
+
     def poll(self, now: float) -> None:
         self._follow_record()
         if self.hosted is not None:

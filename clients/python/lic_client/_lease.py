@@ -84,6 +84,27 @@ class Lease:
         return max(0, min(self._skewed_since + SKEW_GRACE_S, start.monotonic + lease_s) - now.monotonic)
 
 
+class Cohort(NamedTuple):
+    """The grants of a server that the clocks affect alike. A client has few cohorts, however many grants it has."""
+
+    lease: Lease
+    lease_s: float
+    valid_until_ms: float
+    # They have passed their check, and have not ended.
+    is_held: bool
+
+    @property
+    def left_s(self) -> float:
+        return self.lease_s - self.lease.age_s()
+
+    @property
+    def is_confirmed(self) -> bool:
+        return self.is_held and self.left_s > 0 and self.lease.clock().wall_ms < self.valid_until_ms
+
+    def skew_grace_s(self) -> float:
+        return self.lease.skew_grace_s(self.lease_s)
+
+
 def seconds_between(then: Instant, now: Instant) -> float:
     """By the clock that has advanced more, since the monotonic one may miss a sleep."""
     return max(now.monotonic - then.monotonic, now.wall - then.wall)

@@ -28,6 +28,8 @@ SLOW_LOOKUP_S = 0.5
 SWALLOWED_S = 1
 # Further processes in a question of the leader are ignored.
 PROCESSES_MAX = 32
+# Every server refuses it, and stores nothing (docs/reference/protocol.md, Probing a connection).
+PROBE = {"t": "heartbeat", "session": "A" * 22, "epoch": 1, "number": 2**31 - 1}
 
 
 class Connection(Protocol):
@@ -94,7 +96,9 @@ class Link:
         # Monotonic times.
         self.dialled_at = dialler.clock().monotonic
         self.accepted_at: float | None = None
-        self.welcomed_at = -math.inf
+        self.welcomed_at = self.heard_at = -math.inf
+        # When a probe was sent that no message has followed.
+        self.probed_at = math.inf
         # The end of a slow lookup.
         self.resolved_at = -math.inf
         self.is_looking_up = False
@@ -113,11 +117,21 @@ class Link:
     def is_in_control(self) -> bool:
         return self.view.get("state") == "in-control"
 
+    @property
+    def leader_name(self) -> str:
+        """For a link to the leader, or to a standby that relays to it."""
+        leader = None if self.is_in_control else self.view["control"]
+        return str((leader or {}).get("name", self.welcome["server"]["name"]))
+
     def is_swallowed(self, now: float) -> bool:
         return self.accepted_at is None and not self.is_looking_up and now >= self.dialled_at + SWALLOWED_S
 
     def send(self, *messages: Message) -> None:
         self._connection.send(json.dumps(message, separators=(",", ":")).encode() for message in messages)
+
+    def probe(self) -> None:
+        self.probed_at = self._dialler.clock().monotonic
+        self.send(PROBE)
 
     def check_timeout(self, now: float) -> None:
         if not self.welcome and now > self.dialled_at + HANDSHAKE_S_MAX:
@@ -159,11 +173,12 @@ class Link:
     def receive(self, payload: bytes) -> None:
         """Raises if the server can't be used any more."""
         message = parse_message(payload)
+        self.heard_at, self.probed_at = self._dialler.clock().monotonic, math.inf
         if not self.welcome:
             self._check_welcome(message)
         elif message["t"] == "control":
             self.view = message
-        elif message["t"] == "welcome":
+        elif message["t"] == "welcome" or (message["t"] == "heartbeatRefused" and message["number"] == PROBE["number"]):
             return
         elif message["t"] == "checkProcesses":
             # The question is not passed on, since it answers no request.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple, Sequence
 
-from ._coverage import Claim, Use, check_release, in_licensed_pool
+from ._coverage import Claim, check_release, licensed_pool
 from ._encoding import Message
 from ._entitlements import Entitlements, Pool, Source
 from ._terms import end_text, parse_version, time_text
@@ -34,7 +34,7 @@ def decide(licensed: Entitlements, holders: list[Message], now_ms: int, requests
 
 def pool_of(licensed: Entitlements, seat: Message) -> Pool | None:
     """The pool that a stored seat counts against."""
-    key = in_licensed_pool(licensed, Use((seat["feature"], parse_version(seat["version"])), seat["count"])).pool
+    key = licensed_pool(licensed, (seat["feature"], parse_version(seat["version"])))
     return next((one.pool for one in licensed.get(seat["feature"], ()) if one.pool.key == key), None)
 
 

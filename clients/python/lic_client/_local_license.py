@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from typing import Callable, NamedTuple, Sequence
 
-from ._coverage import Covered, Use
+from ._coverage import Covered
 from ._encoding import Message, random_id
 from ._entitlements import Pool, entitlements_of
 from ._features import Feature, features_of
@@ -18,6 +18,7 @@ from ._local_time import is_trial
 from ._local_transaction import Requester, Transaction
 from ._shared_file import process_id
 from ._store_chain import Records, StoreChain
+from ._tally import Use
 from ._terms import day_text
 from .errors import Denied, LicenseError
 
@@ -109,6 +110,12 @@ class LocalLicense(FileSource):
     def features(self) -> list[Feature]:
         time = self._begin(self._stores.read(), []).time
         return features_of(entitlements_of([self._file], time.first_use_ms), self.name)
+
+    def check_unexpired(self) -> None:
+        time = self._begin(self._stores.read(), []).time
+        licensed = entitlements_of([self._file], time.first_use_ms)
+        if all(one.pool.last_part.ends_at_ms <= time.at_ms for sources in licensed.values() for one in sources):
+            raise self._expiry(Denied("EXPIRED", "All features of the license have expired."))
 
     def maintain(self) -> None:
         is_due = seconds_between(self._finished_at, self.holder.clock()) >= RENEW_S

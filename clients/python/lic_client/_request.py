@@ -9,6 +9,8 @@ from ._arguments import ShortTraceback
 from ._encoding import Message, given
 
 FEATURES_MAX = 32
+# They say whom a request is for, and apply to all its features.
+HOLDER_FIELDS = ("user", "project", "label")
 
 
 class Request:
@@ -38,6 +40,15 @@ class Request:
 
     def __repr__(self) -> str:
         return f"<Request {self._fields}>"
+
+
+def holder_of(user: str | None = None, project: str | None = None, label: str | None = None) -> Message:
+    """The `HOLDER_FIELDS` of a message."""
+    return given(
+        user=checked.optional_text("user", user, 1, checked.NAME_CHARS_MAX),
+        project=checked.optional_text("project", project, 1, checked.NAME_CHARS_MAX),
+        label=checked.optional_text("label", label, 0, checked.LABEL_CHARS_MAX) or None,
+    )
 
 
 def fields_of(requests: Sequence[Request | str]) -> Message:

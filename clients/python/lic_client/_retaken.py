@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import math
+from typing import Callable
 
-from ._calls import Call
+from ._call import Call
 from ._coverage import Covered
 from ._encoding import Message
 from ._held import ACCIDENTS, Held
+from ._lease import Cohort
 from ._sources import Sources
 from .errors import LicenseError
 
@@ -26,6 +28,9 @@ class Retaken(Held):
         wanted = {name: value for name, value in request.items() if name not in ("more", "countMin")}
         self._body: Message = {**wanted, "t": "checkout", "count": first.grant["count"]}
         self._timeout_s, self._fallback = call.timeout_s, call.fallback
+        # Any thread calls it when `due_at` may have changed.
+        self.on_due: Callable[[], None] = lambda: None
+        first.on_change = self._note_change
 
     @property
     def terms(self) -> Covered:
@@ -34,6 +39,10 @@ class Retaken(Held):
     @property
     def is_confirmed(self) -> bool:
         return self.current.state == "holding"
+
+    @property
+    def cohort(self) -> Cohort | None:
+        return self.current.cohort
 
     @property
     def has_outlived_lease(self) -> bool:
@@ -63,6 +72,10 @@ class Retaken(Held):
         attempt.fallback, attempt.on_update = self._fallback, lambda: self._answered(attempt)
         return attempt
 
+    def _note_change(self) -> None:
+        self.on_change()
+        self.on_due()
+
     def _is_refreshable(self, seat: Held) -> bool:
         is_expired = seat.ended == "expired" and seat.source.kind == "file"
         return is_expired and any(one.id == seat.terms.license_id for one in self._sources.activated)
@@ -82,4 +95,6 @@ class Retaken(Held):
             # A product that has reported activity stays subject to the idle rule.
             if self.current.active_at is not None:
                 seat.note_activity()
+            seat.on_change = self._note_change
             self.attempt, self.grant, self.source, self.current = None, seat.grant, seat.source, seat
+        self._note_change()

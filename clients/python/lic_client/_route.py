@@ -5,11 +5,13 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Callable, Sequence
 
-from ._calls import Call, wait_over
+from ._call import Call
+from ._calls import wait_over
 from ._encoding import Message
 from ._failures import IF_BEGUN, NEVER, NOT_LICENSED, OUTAGES, Failures, with_origin
 from ._features import Feature
 from ._file_sources import Post
+from ._health import local_health
 from ._held import SERVER
 from ._hosted_call import HostedCall
 from ._route_state import Parts, Result, RouteState, Steps
@@ -28,6 +30,8 @@ SCAN_WAIT_S = 10
 REFRESH_WAIT_S = 80
 # How long a denied call waits for files that may have a new purchase.
 PURCHASE_WAIT_S = 1
+# The calls that a license without servers can answer. `health` is the background check of all sources.
+LOCAL_KINDS = ("checkout", "features", "connect", "health")
 
 
 class Route:
@@ -37,7 +41,7 @@ class Route:
         self.call, self._parts, self.retakes = call, parts, retakes
         self.state = RouteState(call, parts.clock, partial(on_update, self))
         self._kind: str = call.body["t"]
-        self._needs_servers = self._kind not in ("checkout", "features")
+        self._needs_servers = self._kind not in LOCAL_KINDS
         self._seeks_lender = self._kind in ("return", "present")
         # Whether an error has ruled out all further attempts.
         self._is_over = False
@@ -60,7 +64,7 @@ class Route:
                 return result
             if (now := self._parts.clock().monotonic) >= call.wait_until:
                 return Denied("WAIT_OVER", f"{wait_over(call).message} {result.message}", result.details)
-            call.report_position(1)
+            self.state.report_position(1)
             self.state.resume_at, self.state.is_polling = min(now + RETRY_S, call.wait_until), True
             yield
 
@@ -76,7 +80,7 @@ class Route:
     def _round(self) -> Steps[Result]:
         yield from self._scan()
         sources, refresher = self._parts.sources, self._parts.sources.refresher
-        if refresher is None or self.state.is_polling or self._kind not in ("checkout", "consume", "features"):
+        if refresher is None or self.state.is_polling or self._kind not in (*LOCAL_KINDS, "consume"):
             return (yield from self._try_sources())
         awaited = refresher.for_due(sources.activated)
         yield from self._await(awaited)
@@ -122,6 +126,7 @@ class Route:
 
     def _try_sources(self) -> Steps[Result]:
         self._failures.clear()
+        self.state.readers.clear()
         sources = [one for one in self._parts.sources.current if one.name == SERVER or not self._needs_servers]
         if self._seeks_lender and sources:
             return (yield from self._ask_lender(sources))
@@ -135,7 +140,7 @@ class Route:
         if result is not None:
             return result
         if self._answers:
-            return {"features": self._features()}
+            return {"features": self._features()} if self._kind == "features" else {}
         site = self._parts.sources.site
         return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
 
@@ -156,6 +161,8 @@ class Route:
         return self._parts.sources.site.not_configured(False)
 
     def _outage_of(self, source: Source) -> LicenseError | None:
+        if self._kind == "health":
+            return None
         if source.hosted is not None:
             return self._hosted.outage_of(source.hosted)
         return self._parts.triad_at(source.addresses).outage if source.addresses else None
@@ -194,7 +201,7 @@ class Route:
             self._failures[source] = with_origin(source, result)
             self._is_over = was_asked and self._is_final(source, result)
             return self._is_over
-        goes_on = self._kind == "features" or (self._kind == "return" and not self._has_lender_answered)
+        goes_on = self._kind in ("features", "health") or (self._kind == "return" and not self._has_lender_answered)
         if goes_on:
             self._answers[source] = result
         return not goes_on
@@ -209,7 +216,9 @@ class Route:
             return source.hosted is not None or not self._failures.have_servers_answered
         if source.name.kind != "trial" and not source.is_fallback:
             return True
-        use = NEVER if any(one.addresses for one in self._answers) else self._failures.trial_use
+        # Hosted seats may lack a feature of the trial, but only a leader could say so.
+        has_servers = any(one.has_servers if self._kind == "health" else one.addresses for one in self._answers)
+        use = NEVER if has_servers else self._failures.trial_use
         if use != IF_BEGUN or source.is_fallback:
             return use != NEVER
         return source.local is not None and (yield from self._with_files(source.local.has_begun)) == {"value": True}
@@ -217,7 +226,8 @@ class Route:
     def _is_final(self, source: Source, error: LicenseError) -> bool:
         """Other servers would count the units again, and know nothing of a borrow that these may have lent."""
         if self._kind == "consume":
-            return self.state.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
+            may_have_counted = self.state.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
+            return may_have_counted or error.code == "UPGRADE_REQUIRED"
         if self._seeks_lender:
             return error.code == "BORROW_REFUSED" and error.details.get("reason") != "BORROW_OTHER_TRIAD"
         if error.code in NOT_LICENSED:
@@ -233,7 +243,9 @@ class Route:
     def _ask(self, source: Source) -> Steps[Result]:
         if source.local is not None:
             self._parts.files.ask(source.local, self.state.begin_attempt(self.call.body, self._parts.files.abandon))
-            return (yield)
+            if isinstance(result := (yield), dict) and source.name.kind != "borrow":
+                self.state.readers.append(local_health)
+            return result
         if source.hosted is not None:
             # A key without a record makes no attempt, and that of the last source must not count for it.
             self.state.begin_attempt({}, lambda _: None)

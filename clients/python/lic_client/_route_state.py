@@ -7,10 +7,11 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable, Generator, NamedTuple, TypeVar, Union
 
 from ._addresses import Address
-from ._calls import Call
+from ._call import Call
 from ._encoding import Message
 from ._failures import OUTAGES
 from ._file_sources import FileSources
+from ._health import HealthReader
 from ._hosted_triad import HostedTriad
 from ._issuer import Issuer
 from ._lease import Clock
@@ -51,8 +52,20 @@ class RouteState:
         # The server that has answered the last attempt.
         self.issuer: Issuer | None = None
         self.has_borrow = self.is_polling = False
+        # For each source that the call has asked, and that has a health.
+        self.readers: list[HealthReader] = []
+
+    def report_position(self, position: int) -> None:
+        self.call.waiting_since = min(self.call.waiting_since, self._clock().monotonic)
+        self.call.report_position(position)
 
     def ask_triad(self, triad: Triad, early_failure: Callable[[], LicenseError | None] = lambda: None) -> Steps[Result]:
+        self.readers.append(triad.health)
+        if self.call.body["t"] == "health":
+            # The triad looks for its leader in the background.
+            triad.watch()
+            error = triad.health().error
+            return {} if error is None else error
         lists, began_at = self.call.body["t"] == "features", self._clock().monotonic
         self.early_failure = early_failure
         if self.has_borrow or self.is_polling:

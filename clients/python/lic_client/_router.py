@@ -8,7 +8,9 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ._addresses import Address
-from ._calls import TIMEOUT_S, Call
+from ._agenda import Agenda
+from ._call import TIMEOUT_S, Call
+from ._encoding import Message
 from ._file_sources import FileSources
 from ._held import Held
 from ._hosted_triad import HostedTriad
@@ -19,6 +21,7 @@ from ._route import Route
 from ._route_state import Parts, Result
 from ._seat import Holding
 from ._session import Session
+from ._source_watch import SourceWatch
 from ._sources import Sources
 from ._triad import TICK_S, Triad
 from ._watchers import Watchers
@@ -49,10 +52,15 @@ class Router:
         # A triad outlasts the license file that named it, since its seats stay.
         self._triads: dict[frozenset[Address] | HostedKey, Triad] = {}
         self._routes: dict[Call, Route] = {}
+        self._resumes: Agenda[Route] = Agenda()
         # The thread of the files appends too.
         self._updated: deque[Route] = deque()
         self._parts = Parts(routing.sources, self.files, self._triad_at, self._triad_of, self._clock)
         self._retaken: set[Retaken] = set()
+        self._retakes: Agenda[Retaken] = Agenda()
+        # Their place in `_retakes` may be outdated. Any thread appends.
+        self._changed_retakes: deque[Retaken] = deque()
+        self.source_watch = SourceWatch()
         self._longer_close: Call | None = None
         self._maintain_at, self._checked_at = -math.inf, self._clock().monotonic
 
@@ -68,9 +76,12 @@ class Router:
         if self._longer_close is not None and not any(triad.needs_longer_to_close for triad in triads):
             self._end_longer_close()
         now = self._clock().monotonic
-        return min([max(TICK_S, self._due_at() - now), *(triad.pause_s(now) for triad in triads)])
+        own_s = 0 if self._updated else max(TICK_S, self._due_at() - now)
+        return min([own_s, *(triad.pause_s(now) for triad in triads)])
 
     def add(self, call: Call) -> None:
+        if call.body["t"] == "connect":
+            self.source_watch.start()
         if call.body["t"] == "install":
             self.files.run(call.body["job"], call)
         else:
@@ -79,6 +90,7 @@ class Router:
     def abandon(self, call: Call) -> None:
         """Gives back whatever the call has obtained, or will obtain."""
         if route := self._routes.pop(call, None):
+            self._resumes.discard(route)
             route.state.abandon()
         for seat in call.seats:
             self.release(seat, Call({}))
@@ -89,6 +101,7 @@ class Router:
         seat.end("checkedIn")
         if isinstance(seat, Retaken):
             self._retaken.discard(seat)
+            self._retakes.discard(seat)
             if seat.attempt is not None:
                 self.abandon(seat.attempt)
             self.release(seat.current, call)
@@ -158,26 +171,24 @@ class Router:
         self._longer_close = None
 
     def _end_all(self, reason: str, error: Callable[[], LicenseError]) -> None:
+        self.source_watch.stop()
         for call in list(self._routes):
             self.abandon(call)
             call.report(error())
-        of_servers = (seat for triad in self._triads.values() for seat in triad.calls.holdings.by_id.values())
-        for seat in (*self._retaken, *of_servers):
+        for seat in self._retaken:
             seat.end(reason)
+        for triad in self._triads.values():
+            triad.calls.holdings.end_all(reason)
         self.files.end_all(reason)
 
     def _poll(self, now: float) -> None:
         # First, so that the watchers see a seat lost before its retake is granted.
         self._follow_updates()
-        for seat in [one for one in self._retaken if one.due_at <= now]:
-            self.release(seat.current, Call({}))
-            self._begin(seat.begin_attempt(), retakes=False)
-        for route in list(self._routes.values()):
-            if route.state.resume_at <= now:
-                self._resume(route, {})
-            elif failure := route.state.early_failure():
-                route.state.abandon()
-                self._resume(route, failure)
+        self._retake(now)
+        self._resume_due(now)
+        if now >= self.source_watch.check_at:
+            self.source_watch.begin_check()
+            self._begin(Call({"t": "health"}, self._routing.timeout_s), retakes=False)
         if self.files.are_in_use and now >= self._maintain_at:
             self._maintain_at = now + MAINTAIN_S
             if self.files.worker.backlog == 0:
@@ -189,16 +200,42 @@ class Router:
             self._checked_at = now
             self.files.run(refresher.check, Call({}))
 
+    def _retake(self, now: float) -> None:
+        self._schedule_retakes()
+        for seat in self._retakes.due(now):
+            if seat.due_at <= now:
+                self.release(seat.current, Call({}))
+                self._begin(seat.begin_attempt(), retakes=False)
+            self._retakes.put(seat, seat.due_at)
+
+    def _schedule_retakes(self) -> None:
+        while self._changed_retakes:
+            self._retakes.put(self._changed_retakes[0], self._changed_retakes[0].due_at)
+            self._changed_retakes.popleft()
+
+    def _resume_due(self, now: float) -> None:
+        for route in self._resumes.due(now):
+            self._resume(route, {})
+        if any(triad.may_fail_early for triad in self._triads.values()):
+            for route in list(self._routes.values()):
+                if failure := route.state.early_failure():
+                    route.state.abandon()
+                    self._resume(route, failure)
+
     def _due_at(self) -> float:
-        due = [*(one.state.resume_at for one in self._routes.values()), *(one.due_at for one in self._retaken)]
-        return -math.inf if self._updated else min([self._maintain_at if self.files.are_in_use else math.inf, *due])
+        self._schedule_retakes()
+        maintain_at = self._maintain_at if self.files.are_in_use else math.inf
+        return min(maintain_at, self._resumes.next_at, self._retakes.next_at, self.source_watch.check_at)
 
     def _begin(self, call: Call, retakes: bool) -> None:
         route = self._routes[call] = Route(call, self._parts, retakes, self._updated.append)
+        route.state.is_polling = call.body["t"] == "health" and not self.source_watch.may_refresh
         try:
             next(route.steps)
         except StopIteration as end:
             self._finish(route, end.value)
+        else:
+            self._resumes.put(route, route.state.resume_at)
 
     def _follow_updates(self) -> None:
         while self._updated:
@@ -206,12 +243,13 @@ class Router:
             if route.call not in self._routes or route.state.attempt.updates.empty():
                 continue
             if isinstance(update := route.state.attempt.updates.get(), int):
-                route.call.report_position(update)
+                route.state.report_position(update)
             else:
                 self._resume(route, update)
 
     def _resume(self, route: Route, result: Result) -> None:
         route.state.resume_at, route.state.early_failure = math.inf, lambda: None
+        self._resumes.discard(route)
         try:
             route.steps.send(result)
         except StopIteration as end:
@@ -221,24 +259,41 @@ class Router:
             route.state.abandon()
             self._begin(route.call, route.retakes)
             raise
+        else:
+            self._resumes.put(route, route.state.resume_at)
 
     def _finish(self, route: Route, result: Result) -> None:
-        call = route.call
-        if isinstance(result, LicenseError):
+        call, readers = route.call, route.state.readers
+        error = result if isinstance(result, LicenseError) else None
+        if call.body["t"] == "health":
+            self.source_watch.end_check(self._clock().monotonic, readers, error)
+        elif error is not None:
             self._log(f"{call.body['t']} of {call.body.get('feature', 'all sources')} failed: {result}")
-        elif call.body["t"] != "checkout":
-            call.undo = route.state.abandon
+        elif call.body["t"] == "checkout":
+            self._hand_out(route)
         else:
-            call.seats = route.state.attempt.seats or route.state.attempt.holdings
-            call.ended_grants = route.state.attempt.ended_grants
-        if route.retakes:
-            pairs = zip(call.seats, call.items)
-            call.seats = retaken = [Retaken(seat, request, call, self._routing.sources) for seat, request in pairs]
-            self._retaken.update(retaken)
-        for seat in call.seats:
-            self._log(f"checkout of {seat.grant['feature']} granted by {seat.source}")
+            call.undo = route.state.abandon
+        if error is None and readers:
+            self.source_watch.note_usable(readers[-1])
         del self._routes[call]
         call.report(result)
+
+    def _hand_out(self, route: Route) -> None:
+        call, attempt = route.call, route.state.attempt
+        call.seats, call.ended_grants = attempt.seats or attempt.holdings, attempt.ended_grants
+        if route.retakes:
+            call.seats = [self._retaken_of(seat, request, call) for seat, request in zip(call.seats, call.items)]
+        for seat in call.seats:
+            seat.waited_s = round(max(0.0, self._clock().monotonic - call.waiting_since), 3)
+            self._log(f"checkout of {seat.grant['feature']} granted by {seat.source}")
+
+    def _retaken_of(self, first: Held, request: Message, call: Call) -> Retaken:
+        seat = Retaken(first, request, call, self._routing.sources)
+        seat.on_due = partial(self._changed_retakes.append, seat)
+        self._retaken.add(seat)
+        # The first grant may have ended already.
+        seat.on_due()
+        return seat
 
 
 def closed() -> LicenseError:

@@ -11,10 +11,12 @@ from queue import Empty
 from typing import TYPE_CHECKING, Callable, Iterable, NamedTuple, Sequence
 
 from ._callbacks import Callbacks
-from ._calls import GRANTS_MAX, Call, grant_ended
+from ._call import Call
+from ._calls import GRANTS_MAX, grant_ended
 from ._connection import SocketConnection
 from ._diagnostic_log import DiagnosticLog
 from ._encoding import random_id
+from ._health import Health
 from ._held import ACCIDENTS, Held
 from ._lease import system_clock
 from ._link import Dialler
@@ -67,7 +69,7 @@ class Runner:
         if self._refresher is not None:
             self._workers.append(self._refresher)
         self._pid = os.getpid()
-        self._is_closed = self._is_stopped = False
+        self._is_closed = self._is_stopped = self._is_watching = False
         self._closed_by = 0.0
         self._failure: BaseException | None = None
         # The last checkin that was not answered in time.
@@ -92,6 +94,13 @@ class Runner:
         if self._failure is not None:
             return LicenseError("CLOSED", f"The client stopped after an error, so create a new one: {self._failure!r}")
         return closed() if self._is_closed else None
+
+    def health(self) -> Health:
+        if refusal := self.refusal():
+            return Health("closed", error=None if self._is_closed and not self.is_forked else refusal)
+        if not self._is_watching:
+            self._is_watching = self.post(self._router.source_watch.start)
+        return self._router.source_watch.health()
 
     def post(self, action: Action) -> bool:
         """Lets the client's thread run `action`. Returns False if this process has no such thread."""
@@ -129,6 +138,7 @@ class Runner:
             return None
         again = Call(call.body, call.timeout_s, call.wait_until)
         again.fallback, again.ended_grants = call.fallback, call.ended_grants + 1
+        again.waiting_since = call.waiting_since
         # Made first, since giving the seats back ends them as checked in.
         error = grant_ended(stale)
         self.abandon(call)

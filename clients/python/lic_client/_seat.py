@@ -11,7 +11,7 @@ from ._coverage import Claim, Covered
 from ._encoding import Message
 from ._held import SERVER, Held, SeatSource, State
 from ._issuer import Origin
-from ._lease import Lease
+from ._lease import Cohort, Lease
 from ._terms import utc_time
 from .errors import SeatLost
 
@@ -22,9 +22,10 @@ if TYPE_CHECKING:
 class Holding(Held):
     """A session's state for one grant."""
 
-    def __init__(self, request: Message, grant: Message, origin: Origin, lease: Lease) -> None:
+    def __init__(self, request: Message, grant: Message, origin: Origin, lease: Lease, active: set[Holding]) -> None:
+        """It joins `active` when the program reports activity."""
         super().__init__(grant, SERVER, lease.clock)
-        self.request, self.lease = request, lease
+        self.request, self.lease, self._active = request, lease, active
         # The origin of the newest answer that lists the grant.
         self.origin = origin
         # None until the grant has passed its check.
@@ -50,6 +51,10 @@ class Holding(Held):
         return self.cover.terms
 
     @property
+    def cohort(self) -> Cohort:
+        return Cohort(self.lease, self.lease_s, self.valid_until_ms, self.ended is None and self.cover is not None)
+
+    @property
     def is_confirmed(self) -> bool:
         return self.lease.age_s() < self.lease_s and self.clock().wall_ms < self.valid_until_ms
 
@@ -67,6 +72,11 @@ class Holding(Held):
 
     def skew_grace_s(self) -> float:
         return self.lease.skew_grace_s(self.lease_s)
+
+    def note_activity(self) -> None:
+        super().note_activity()
+        if self.ended is None:
+            self._active.add(self)
 
 
 class Owner(Protocol):
@@ -87,6 +97,7 @@ class Seat:
     """One or more seats of a feature, from `Client.seat`. At the end of a `with` statement they are checked in.
 
     `vendor_data`, `expires_at`, `licensee` and `license_id` are those of the verified license at the checkout.
+    `waited` is the time in the queue, in seconds, and 0 if the checkout did not wait.
     """
 
     def __init__(self, holding: Held, owner: Owner) -> None:
@@ -105,6 +116,7 @@ class Seat:
         self._expires_at_ms = terms.expires_at_ms
         self.licensee: str = terms.licensee
         self.license_id: str = terms.license_id
+        self.waited: float = holding.waited_s
 
     @property
     def id(self) -> str:
@@ -130,6 +142,7 @@ class Seat:
         now = self._holding.clock()
         if before != "lost" or not self._was_seen_lost or now.is_skewed_from(self._woke_client_at):
             self._was_seen_lost, self._woke_client_at = True, now
+            self._holding.on_change()
             # After the machine has slept, the client's thread would notice that only at its next heartbeat.
             self._owner.wake()
         return state
@@ -154,10 +167,11 @@ class Seat:
         state, note = self.state, self._holding.note
         if state == "lost":
             who = "servers have" if self.source == SERVER else "store has"
-            raise SeatLost("LOST", f'The license {who} not confirmed the seat of "{self.feature}" in time.')
+            message = f'The license {who} not confirmed the seat of "{self.feature}" in time.'
+            raise SeatLost("LOST", message, {"feature": self.feature, "reason": "lost"})
         if state == "ended":
             why = f"{self.ended}, {note}" if note else self.ended
-            details = {"reason": self.ended, "note": note}
+            details = {"feature": self.feature, "reason": self.ended, "note": note}
             raise SeatLost("ENDED", f'The seat of "{self.feature}" has ended: {why}.', details)
 
     def active(self) -> None:

@@ -6,7 +6,7 @@ import math
 import ssl
 from contextlib import suppress
 from functools import partial
-from typing import Callable
+from typing import Callable, Sequence
 
 from ._addresses import Address, parse_address
 from ._advice import SIGN_IN_ADVICE, stall_advice
@@ -209,11 +209,10 @@ class Servers:
                 server.close_second()
             self._dial(self._servers[first.address], now)
 
-    def redial(self, now: float, since: float, in_use: Link | None) -> None:
+    def redial(self, now: float, since: float, kept: Sequence[Link]) -> None:
         """For a client that is lost, or will be soon. Its earlier dials may have gone into a network that it left."""
         for server in self._servers.values():
-            is_in_use = server.link is not None and server.link is in_use
-            if now >= max(server.dialled_at, since) + LOST_REDIAL_S and not is_in_use:
+            if now >= max(server.dialled_at, since) + LOST_REDIAL_S and server.link not in kept:
                 self._dial(server, now)
 
     def reset_backoff(self) -> None:

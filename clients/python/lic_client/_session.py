@@ -6,9 +6,11 @@ It does no I/O. When the servers end it, it restarts under a new id.
 from __future__ import annotations
 
 import math
+from collections import deque
 from typing import Callable, Iterator, NamedTuple
 
-from ._calls import Call, Calls
+from ._call import Call
+from ._calls import Calls
 from ._encoding import Message, given
 from ._issuer import Issuer
 from ._lease import Clock, Instant, LeaseSpan
@@ -62,6 +64,8 @@ class Session:
         self._busy_message, self._busy_at = "", -math.inf
         # Set if late notices of a session that was given up could arrive on this connection. They name no session.
         self.needs_new_link = False
+        # Whether the server of the connection honors a request's `user`, `project` and `label`.
+        self.has_holder_fields = False
         self._begin()
 
     def _begin(self) -> None:
@@ -78,7 +82,7 @@ class Session:
         self._sent: dict[int, _Sent] = {}
         self._heartbeat: _Sent | None = None
         # Each with the id of the last message that was sent before it arrived.
-        self._early_notices: list[tuple[int, Message]] = []
+        self._early_notices: deque[tuple[int, Message]] = deque()
         for request in self._unanswered.requests:
             request.is_out = False
 
@@ -102,7 +106,7 @@ class Session:
     @property
     def heartbeat_s(self) -> float:
         """A quarter of the shortest lease; infinite without grants and queue entries."""
-        leases = [holding.lease_s for holding in self.calls.holdings.by_id.values()]
+        leases = [cohort.lease_s for cohort in self.calls.holdings.cohorts]
         if self.calls.queued:
             leases.append(min(self._queue_lease_s, self._default_lease_s))
         return min(leases, default=math.inf) / 4
@@ -110,9 +114,9 @@ class Session:
     @property
     def lease_span(self) -> LeaseSpan:
         """A session without grants has the default lease, and nothing to lose."""
-        holdings = self.calls.holdings.by_id.values()
-        length_s = min((one.lease_s + one.lease.extension_s for one in holdings), default=self._default_lease_s)
-        return LeaseSpan(length_s, min((one.lease_s - one.lease.age_s() for one in holdings), default=math.inf))
+        cohorts = self.calls.holdings.cohorts
+        length_s = min((one.lease_s + one.lease.extension_s for one in cohorts), default=self._default_lease_s)
+        return LeaseSpan(length_s, min((one.left_s for one in cohorts), default=math.inf))
 
     def busy_message_since(self, time: float) -> str | None:
         """Why the server has postponed a request at that time or later, if it has."""
@@ -121,7 +125,7 @@ class Session:
     def due_in_s(self) -> float:
         """When a bound session has something to do next, unless a message arrives first."""
         now, holdings = self._clock().monotonic, self.calls.holdings
-        due = [holdings.due_in_s(), *(call.deadline - now for call in self.calls.awaited)]
+        due = [holdings.due_in_s(), self.calls.awaited.agenda.next_at - now]
         if now < self._paused_until:
             due.append(self._paused_until - now)
         if self._heartbeat is None and self.heartbeat_s < math.inf:
@@ -153,11 +157,16 @@ class Session:
                     raise ValueError("the response does not match the request")
                 self._answered(message, sent)
         elif message.get("epoch", self._epoch) >= self._epoch:
-            if self.is_bound or message["t"] != "granted":
-                self.calls.notice(message)
-            if self._sent:
-                # It may have overtaken the answer that names its queue entry or grant.
-                self._early_notices.append((self._last_id, message))
+            self._notice(message)
+
+    def _notice(self, message: Message) -> None:
+        is_usable = self.is_bound or message["t"] != "granted"
+        has_entry = message["t"] in ("granted", "denied") and message["seq"] in self.calls.queued
+        if is_usable:
+            self.calls.notice(message)
+        if self._sent and not (is_usable and has_entry):
+            # It may have overtaken the answer that names its queue entry or grant.
+            self._early_notices.append((self._last_id, message))
 
     def _due_requests(self, now: Instant) -> Iterator[Message]:
         """A resume, or else the repeats and then the new requests, in the order of their numbers."""
@@ -176,6 +185,9 @@ class Session:
                 yield self._next_copy(request, now)
                 self._last_repeat_id = self._last_id
         while not self._is_opening and (call := self._unanswered.next_of(self.calls.unsent)):
+            if not self.has_holder_fields and ("user" in call.body or "project" in call.body):
+                self.calls.fail(call, _upgrade_required())
+                continue
             self.calls.take_unsent(call)
             if self._epoch == 0 and call.body["t"] == "goodbye":
                 self.calls.finish(call, {})
@@ -211,6 +223,8 @@ class Session:
 
     def _fields_of(self, call: Call, now: float) -> Message:
         fields = dict(call.body)
+        if not self.has_holder_fields:
+            fields.pop("label", None)
         if call.needs_session and self._unanswered.next_seq == 1:
             self._id, self._secret = self._random_id(16), self._random_id(32)
             fields["opening"] = {"secret": self._secret, **self._identity}
@@ -229,9 +243,8 @@ class Session:
         self._last_heartbeat += 1
         self._heartbeat = _Sent(self._last_heartbeat, now)
         idle = [
-            {"grant": grant, "ms": max(0, round((now.monotonic - holding.active_at) * 1000))}
-            for grant, holding in self.calls.holdings.by_id.items()
-            if holding.active_at is not None
+            {"grant": grant, "ms": max(0, round((now.monotonic - active_at) * 1000))}
+            for grant, active_at in self.calls.holdings.active_times().items()
         ]
         return given(t="heartbeat", session=self._id, epoch=self._epoch, number=self._last_heartbeat, idle=idle or None)
 
@@ -247,7 +260,8 @@ class Session:
 
     def _answered(self, answer: Message, sent: _Sent) -> None:
         oldest_id = next(iter(self._sent))
-        self._early_notices = [early for early in self._early_notices if early[0] >= oldest_id]
+        while self._early_notices and self._early_notices[0][0] < oldest_id:
+            self._early_notices.popleft()
         del self._sent[sent.number]
         # A borrow does without the status, so an error is that request's result.
         if answer["t"] == "error" and sent.kind != "status":
@@ -260,8 +274,9 @@ class Session:
             self._unanswered.remove(sent.request)
             self.calls.answered(sent.request.call, answer)
         self._has_new_entry |= answer["t"] in ("queued", "resumed")
-        for _, notice in self._early_notices:
-            self.calls.notice(notice)
+        if answer["t"] in ("granted", "queued", "resumed"):
+            for _, notice in self._early_notices:
+                self.calls.notice(notice)
         # Last, so that no other thread sees a new lease on a grant that has ended.
         self._confirm(answer, sent.at)
         self._epoch = answer.get("epoch", self._epoch)
@@ -341,3 +356,11 @@ class Session:
             self._ask_again(request)
         self.calls.session_ended(reason)
         self._begin()
+
+
+def _upgrade_required() -> LicenseError:
+    return LicenseError(
+        "UPGRADE_REQUIRED",
+        "The license servers do not support a user or project for each request. "
+        "Ask the administrator to upgrade the servers and finalize the upgrade.",
+    )

@@ -58,7 +58,7 @@ class Silence:
         # A server that is slow to resume would otherwise get one resume after the other.
         if session.calls.awaited and not session.is_resuming:
             limits_s.append(self._timeout_s / 2)
-            if any(call.gives_back for call in session.calls.awaited):
+            if session.calls.awaited.giving_back:
                 limits_s.append(self._short_s)
         silent_since = max(session.waiting_since, self._heard_at)
         # A client that only holds seats keeps real time, as their leases do.

@@ -10,6 +10,7 @@ from ._coverage import Claim, Covered, NotCovered, check_coverage
 from ._encoding import Message, canonical, from_base64url, unique_keys
 from ._issuer import License
 from ._messages import is_borrow_token
+from ._tally import Tally
 from ._terms import parse_version
 from ._trust import Trust, public_key
 from .errors import Denied, LicenseError
@@ -67,7 +68,7 @@ def check_token(token: Token, trust: Trust, host: str, request: Message, now_ms:
         message = f"The borrowed seat cannot be used: {why}. Ask the vendor for a new license."
         raise LicenseError("LICENSE_REVOKED", message)
     claim = Claim("borrow", {"count": fields["count"], **request}, fields)
-    coverage = check_coverage(token.license.entitlements, claim, now_ms, [])
+    coverage = check_coverage(token.license.entitlements, claim, now_ms, Tally())
     if isinstance(coverage, NotCovered):
         details = {"reason": coverage.reason, "feature": fields["feature"]}
         raise Denied("NOT_COVERED", f"The license does not cover the borrowed seat. {coverage.message}", details)

@@ -7,14 +7,16 @@ from typing import Callable, NamedTuple
 
 from ._addresses import Address
 from ._blocked_time import CHECK_EVERY_S, NOTABLE_S_MIN
-from ._calls import Call
+from ._call import Call
 from ._crowd import Crowd, crowd_in, last_tries_in_s
 from ._encoding import Message
 from ._features import Feature, features_of
+from ._health import Health
 from ._held import SERVER
 from ._issuer import License
+from ._leader_watch import LeaderWatch
 from ._link import Dialler, Link
-from ._log import INFO
+from ._log import DEBUG, INFO
 from ._seat import Holding
 from ._servers import LOST_REDIAL_S, Servers
 from ._session import Session
@@ -39,6 +41,8 @@ class _GivenUp(NamedTuple):
     link: Link
     # That of the session. It advances if the link answers after all.
     waiting_since: float
+    # It has left a probe unanswered, so any message brings it back.
+    was_probed: bool
 
 
 class Triad:
@@ -59,10 +63,16 @@ class Triad:
         self._step_began_at = self._polled_at.monotonic
         self._lost_since = math.inf
         self._closes_with_seats = False
+        self._watch = LeaderWatch(self.calls.blocked, self._log)
 
     @property
     def has_working_link(self) -> bool:
         return self._link is not None and self._given_up is None
+
+    @property
+    def may_fail_early(self) -> bool:
+        """Whether a call may have a reason to end before its timeout. See `RouteState.early_failure`."""
+        return bool(self.calls.awaited) and not self.has_working_link
 
     @property
     def needs_longer_to_close(self) -> bool:
@@ -92,7 +102,17 @@ class Triad:
         license = issuer.license if isinstance(issuer.license, License) else issuer.licenses[0]
         return features_of(license.entitlements, SERVER)
 
+    def health(self) -> Health:
+        """Any thread may call it."""
+        return self._watch.health
+
+    def watch(self) -> None:
+        """From here on, the client looks for a leader even while it is idle."""
+        self._watch.start()
+
     def add(self, call: Call) -> None:
+        if call.body["t"] == "connect":
+            self.watch()
         if self._given_up is not None:
             self._servers.reset_backoff()
         self._cancel_swallowed_dials()
@@ -106,7 +126,7 @@ class Triad:
         """Gives the calls their results."""
         self._notice_sleep()
         self._notice_block(now)
-        is_lost = self.calls.holdings.lost or any(call.is_retake for call in self.calls.awaited)
+        is_lost = self.calls.holdings.lost or self.calls.awaited.retakes
         self._lost_since = min(self._lost_since, now) if is_lost else math.inf
         self._servers.poll(now, self.calls.blocked)
         if self._servers.has_failed_permanently(now):
@@ -114,13 +134,16 @@ class Triad:
         self._review_given_up()
         self._give_up_if_silent(now)
         self._choose_link(now)
+        self._review_leader(now)
         servers = self._servers
         self.calls.poll(now, self._failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
 
     def send(self, now: float) -> None:
         """Sends and dials what is due."""
-        if self._link is not None and (messages := self._session.outgoing()):
-            self._link.send(*messages)
+        if self._link is not None:
+            self._session.has_holder_fields = self._link.view.get("holderFields") is True
+            if messages := self._session.outgoing():
+                self._link.send(*messages)
         if self._session.needs_new_link:
             self._drop(lambda link: link is self._link)
         self._servers.fetch_licenses(now)
@@ -128,6 +151,7 @@ class Triad:
 
     def say_goodbye(self, goodbye: Call) -> None:
         """No server is dialled for a session that holds nothing."""
+        self._watch.stop()
         self._closes_with_seats = self._session.needs_server
         if self._session.is_bound or self._session.needs_server:
             self._silence.note_close()
@@ -207,20 +231,39 @@ class Triad:
     def _review_given_up(self) -> None:
         if (given_up := self._given_up) is None:
             return
-        if given_up.link.failure is None and self._session.waiting_since > given_up.waiting_since:
+        is_probe_answered = given_up.was_probed and given_up.link.probed_at == math.inf
+        has_answered = is_probe_answered or self._session.waiting_since > given_up.waiting_since
+        if given_up.link.failure is None and has_answered:
             self._servers.attach(given_up.link)
             self._given_up = None
-        elif given_up.link.failure is not None or not self._session.needs_server:
+        elif given_up.link.failure is not None or not self._needs_server:
             self._close_given_up()
 
     def _give_up_if_silent(self, now: float) -> None:
         link = self._link
         if link is not None and now >= self._give_up_at() and link in self._servers.links:
-            self._log(INFO, f"the connection to {link.address} is silent")
             self._silence.note_given_up()
-            self._servers.detach(link)
-            self._servers.reset_backoff()
-            self._given_up, self._given_up_at = _GivenUp(link, self._session.waiting_since), now
+            self._give_up(link, now)
+        for link in self._watch.probe(now, self._servers.links) if self._watch.is_started else ():
+            self._give_up(link, now)
+
+    def _give_up(self, link: Link, now: float) -> None:
+        self._log(DEBUG, f"the connection to {link.address} is silent")
+        self._servers.detach(link)
+        self._servers.reset_backoff()
+        if link is self._link:
+            self._given_up = _GivenUp(link, self._session.waiting_since, was_probed=link.probed_at < math.inf)
+            self._given_up_at = now
+        else:
+            link.close()
+
+    def _review_leader(self, now: float) -> None:
+        if self._link is None or self._given_up is not None:
+            self._watch.note_no_leader(now, self._servers.has_failed_permanently(now), self._failure)
+            return
+        self._watch.note_leader(self._link.leader_name)
+        for call in list(self.calls.awaited.connects):
+            self.calls.finish(call, {})
 
     def _choose_link(self, now: float) -> None:
         may_relay = self._search_from is not None and now > self._search_from + RELAY_AFTER_S
@@ -234,10 +277,10 @@ class Triad:
             return
         self._link, self._term = link, term
         if link is None:
-            self._log(INFO, "no license server is in use")
+            self._log(DEBUG, "no license server is in use")
             self._session.unbind()
         else:
-            self._log(INFO, f"using the license server {link.welcome['server']['name']}")
+            self._log(DEBUG, f"using the license server {link.welcome['server']['name']}")
             link.has_carried_session = True
             self._silence.note_message(now)
             self._crowd = crowd_in(link.welcome["settings"])
@@ -248,23 +291,30 @@ class Triad:
         link = self._link if self.has_working_link else None
         leader = link if link is not None and link.is_in_control else None
         is_served = leader is not None and now < self._answer_due_at()
-        if is_served or not self._session.needs_server:
+        if is_served or not self._needs_server:
             if is_served or self._link is None:
                 self._search_from = None
             self._servers.drop(lambda other: other is not self._link)
             return
         # A checkout in the queue is awaited too.
-        is_urgent = bool(self.calls.awaited)
+        is_urgent = bool(self.calls.awaited) or self._watch.is_urgent
         if self._search_from is None:
             self._search_from = now + self._crowd.delay_s(self._session.lease_span)
-        if is_urgent or self._lost_since <= now:
+        if is_urgent or self._lost_since <= now or self._watch.is_searching:
             self._search_from = min(self._search_from, now)
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
             calm_s = self._crowd.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
             # The first redial is due when the last tries begin, unless the search has only just begun.
             since = max(self._search_from, now + last_tries_in_s(self._session.lease_span) - LOST_REDIAL_S)
-            self._servers.redial(now, min(since, self._lost_since), link)
+            self._servers.redial(now, min(since, self._lost_since), [] if link is None else [link])
+            if self._watch.health.state == "unavailable":
+                # The probes test the open connections.
+                self._servers.redial(now, self._watch.searching_since, self._servers.links)
+
+    @property
+    def _needs_server(self) -> bool:
+        return self._session.needs_server or self._watch.is_searching
 
     def _answer_due_at(self) -> float:
         """Infinite while the server owes no answer."""
@@ -276,13 +326,16 @@ class Triad:
 
     def pause_s(self, now: float) -> float:
         """How long the thread sleeps if nothing arrives. An idle client sleeps until its next heartbeat."""
-        pause_s = min(self._due_in_s(now), CHECK_EVERY_S if self.calls.awaits_answer else math.inf)
+        link = self._link
+        probe_s = math.inf if link is None else max(TICK_S, self._watch.due_at(link) - now)
+        awaits_answer = self.calls.awaited.timed or (link is not None and link.probed_at < math.inf)
+        pause_s = min(self._due_in_s(now), probe_s, CHECK_EVERY_S if awaits_answer else math.inf)
         # The pause counts from the start of the step, since each system call in it may have lost the GIL.
         self.calls.blocked.plan_step(self._step_began_at + pause_s)
         return pause_s
 
     def _due_in_s(self, now: float) -> float:
-        if self._servers.is_busy:
+        if self._servers.is_busy or self._watch.is_searching:
             return TICK_S
         if not self._session.needs_server:
             return math.inf

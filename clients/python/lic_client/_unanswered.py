@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Iterable
 
-from ._calls import Call
+from ._call import Call
 from ._encoding import Message
 
 # Further calls wait in the client.

@@ -42,8 +42,18 @@ class NotTrusted(LicenseError):
 class SeatLost(LicenseError):
     """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good.
 
-    `GRANT_ENDED`: the seat has ended before its checkout could return it. `details["reason"]` says why.
+    `GRANT_ENDED`: the seat has ended before its checkout could return it. A service should answer all three with 503.
     """
+
+    @property
+    def reason(self) -> str:
+        """`lost` for the code `LOST`, or else why the seat has ended, such as `revoked` or `expired`."""
+        return str(self.details.get("reason", "lost"))
+
+    @property
+    def note(self) -> str | None:
+        """What the administrator or the servers have said about the end."""
+        return self.details.get("note")
 
 
 class Cancelled(LicenseError):

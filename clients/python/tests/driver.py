@@ -26,6 +26,7 @@ Fields = dict[str, Any]
 
 # The suite's names of the optional arguments.
 WANTED = {"count": "count", "countMin": "count_min", "version": "version", "releasedAt": "released_at"}
+HOLDER = {"user": "user", "project": "project", "label": "label"}
 REVOKED = {"revokedLicenses": "revoked_licenses", "revokedServerKeys": "revoked_server_keys"}
 OPTIONS = {
     "localLicenses": "local_licenses",
@@ -40,7 +41,7 @@ TRUST = {"vendor", "vendorKeys", *REVOKED}
 # The fields of each command, beside `id` and `do`.
 FIELDS: dict[str, set[str]] = {
     "open": {"client", "servers", "user", "host", "controlWaitMs", *OPTIONS, *TRUST},
-    "checkout": {"client", "requests", "waitMs", "orBorrowed"},
+    "checkout": {"client", "requests", "waitMs", "orBorrowed", *HOLDER},
     "features": {"client"},
     "install": {"client", "text"},
     "activate": {"client", "key"},
@@ -54,7 +55,7 @@ FIELDS: dict[str, set[str]] = {
     "holds": {"seat"},
     "active": {"seat"},
     "checkin": {"seat"},
-    "consume": {"client", "feature", *WANTED},
+    "consume": {"client", "feature", *WANTED, *HOLDER},
     "borrow": {"client", "file", "feature", "forMs", *WANTED},
     "openBorrow": {"seat", "file", "feature", "host", "version", "releasedAt", *TRUST},
     "return": {"client", "file"},
@@ -101,7 +102,7 @@ class Driver:
         on_change = self._reporter({request["feature"]: request["seat"] for request in requests})
         if len(requests) > 1:
             wanted = [Request(request["feature"], **_arguments(request, WANTED)) for request in requests]
-            seats = list(client.seats(wanted, on_change=on_change))
+            seats = list(client.seats(wanted, on_change=on_change, **_arguments(command, HOLDER)))
         else:
             seat = client.seat(
                 requests[0]["feature"],
@@ -111,6 +112,7 @@ class Driver:
                 cancel=self._cancels.setdefault(call, threading.Event()),
                 or_borrowed=command.get("orBorrowed"),
                 **_arguments(requests[0], WANTED),
+                **_arguments(command, HOLDER),
             )
             seats = [seat]
         self._seats.update((request["seat"], seat) for request, seat in zip(requests, seats))
@@ -162,7 +164,7 @@ class Driver:
             seat.close()
 
     def do_consume(self, command: Fields) -> Fields:
-        used = self._clients[command["client"]].consume(command["feature"], **_arguments(command, WANTED))
+        used = self._clients[command["client"]].consume(command["feature"], **_arguments(command, WANTED | HOLDER))
         return {"count": used.count, "left": used.left}
 
     def do_borrow(self, command: Fields) -> None:

@@ -151,6 +151,14 @@ class FakeServer:
         signature = self.key.sign(f"lic-welcome-1\n{canonical(welcome)}")
         return {**welcome, "signature": signature, "license": "\n".join(map(json.dumps, self.files))}
 
+    def respond(self, request: Message) -> Message:
+        answer = self._answer(request)
+        marks = {name: request[name] for name in ("id", "seq", "number") if name in request}
+        epoch = {} if answer["t"] in ("welcome", "returned") else {"epoch": 1}
+        if answer["t"] in ("granted", "resumed", "consumed", "borrowed"):
+            marks["licenseHash"] = hash_of(*self.files)
+        return {**marks, **epoch, **answer, **self.in_answer.get(answer["t"], {})}
+
     def _given(self, request: Message) -> Message:
         return {"feature": request["feature"], "version": "12.0", "count": request["count"], **self.in_grant}
 
@@ -166,6 +174,8 @@ class FakeServer:
             return {"t": "consumed", "consumption": {"left": 0, **self._given(request)}}
         if kind == "resume":
             return {"t": "resumed", "grants": list(self.grants.values()), "queue": [], "ended": []}
+        if kind == "heartbeat" and request["session"] == "A" * 22:
+            return {"t": "heartbeatRefused", "code": "ENDED"}
         if kind == "heartbeat":
             return {"t": "heartbeatAnswer", "leaseMs": 60_000, "ending": []}
         self.grants.pop(request.get("grant", ""), None)
@@ -191,12 +201,7 @@ class FakeServer:
                 request = json.loads(stream.read(HEADER.unpack(header)[0]))
                 if request["t"] in self.ignored:
                     continue
-                answer = self._answer(request)
-                marks = {name: request[name] for name in ("id", "seq", "number") if name in request}
-                epoch = {} if answer["t"] in ("welcome", "returned") else {"epoch": 1}
-                if answer["t"] in ("granted", "resumed", "consumed", "borrowed"):
-                    marks["licenseHash"] = hash_of(*self.files)
-                _send(connection, {**marks, **epoch, **answer, **self.in_answer.get(answer["t"], {})})
+                _send(connection, self.respond(request))
                 self._requests.put(request)
 
 

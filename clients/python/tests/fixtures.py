@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Any, Callable, Sequence
 
 from lic_client import LicenseError, Unavailable
-from lic_client._calls import Call
+from lic_client._call import Call
 from lic_client._encoding import Message, random_id
 from lic_client._entitlements import entitlements_of
 from lic_client._held import Held

@@ -8,7 +8,8 @@ from queue import SimpleQueue
 from unittest import mock
 
 from lic_client import AsyncClient, Seat, SeatLost
-from lic_client._calls import GRANTS_MAX, Call
+from lic_client._call import Call
+from lic_client._calls import GRANTS_MAX
 from lic_client._encoding import Message
 from lic_client._lease import Instant
 from lic_client.errors import LicenseError

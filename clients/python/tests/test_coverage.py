@@ -7,9 +7,10 @@ import math
 import unittest
 from pathlib import Path
 
-from lic_client._coverage import Claim, Covered, NotCovered, Use, check_coverage
+from lic_client._coverage import Claim, Covered, NotCovered, check_coverage
 from lic_client._encoding import Message
 from lic_client._entitlements import entitlements_of
+from lic_client._tally import Tally, Use
 from lic_client._terms import start_ms
 
 VECTORS = Path(__file__).parents[3] / "packages/core/vectors/coverage.json"
@@ -40,14 +41,16 @@ class Vectors(unittest.TestCase):
 
     def play(self, vector: Message) -> None:
         held: dict[int, Use] = {}
+        tally = Tally()
         for at, step in enumerate(vector["steps"]):
             if "release" in step:
-                del held[step["release"]]
+                tally.count(held.pop(step["release"]), -1)
                 continue
             licensed = entitlements_of(step.get("licenses", vector["licenses"]))
             claim = Claim(step["claim"]["kind"], step["claim"].get("request", {}), step["claim"]["answer"])
-            coverage = check_coverage(licensed, claim, start_ms(vector["now"]), list(held.values()))
+            coverage = check_coverage(licensed, claim, start_ms(vector["now"]), tally)
             values = as_in_vectors(coverage)
             self.assertEqual({name: values.get(name) for name in step["expect"]}, step["expect"], f"step {at}")
             if isinstance(coverage, Covered) and claim.kind != "renewal":
                 held[at] = coverage.use
+                tally.count(coverage.use)

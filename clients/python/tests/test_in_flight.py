@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 
 from lic_client import Unavailable
-from lic_client._calls import CONSUME_S_MAX, Call
+from lic_client._call import CONSUME_S_MAX, Call
 from lic_client._unanswered import IN_FLIGHT_MAX
 
 from .fixtures import GRANT, ScriptedCase

@@ -10,7 +10,7 @@ from contextlib import ExitStack, closing
 from unittest import mock
 
 from lic_client import AsyncClient, Client, Unavailable
-from lic_client._calls import Call
+from lic_client._call import Call
 from lic_client._encoding import Message
 
 from .fake_server import BOUND_S, VENDOR, FakeServer, license_file

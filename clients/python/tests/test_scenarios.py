@@ -14,11 +14,11 @@ from typing import Any, Callable
 from unittest import mock
 
 from lic_client import Borrow, LicenseError, Request, Seat, Seats, open_borrow
-from lic_client._calls import TIMEOUT_S, Call
+from lic_client._call import TIMEOUT_S, Call
 from lic_client._encoding import Message, given, random_id
 from lic_client._lease import Instant
 from lic_client._link import Dialler
-from lic_client._request import fields_of
+from lic_client._request import HOLDER_FIELDS, fields_of, holder_of
 from lic_client._router import Router, Routing, closed
 from lic_client._session import Session
 from lic_client._settings import Setting, Site
@@ -48,8 +48,9 @@ class Player:
         self._lost: set[str] = set()
         self._network = VirtualNetwork(setup, self._observe)
         session = Session({"user": setup["user"], "host": setup["host"]}, self._now, random_id, setup["booking"])
+        self.logged: list[tuple[int, str]] = []
         trust, nonce = Trust(setup["vendorKey"]), str(setup["nonce"])
-        dialler = Dialler(self._network.connect, trust, self._now, lambda _: nonce, lambda *_: None)
+        dialler = Dialler(self._network.connect, trust, self._now, lambda _: nonce, self._log)
         dialler = dialler._replace(own_process=lambda: process)
         sources = Sources(Site([Setting(addresses=self._network.addresses)]))
         self._router = Router(dialler, Routing(sources, lambda: session, setup.get("retake", False)))
@@ -94,17 +95,32 @@ class Player:
     def do_holds(self, seat: str, expected: bool) -> None:
         assert self._seats[seat].holds is expected
 
+    def do_health(self, state: str, server: str | None = None, code: str | None = None) -> None:
+        self._router.source_watch.start()
+        health = self._router.source_watch.health()
+        assert (health.state, health.server, health.error and health.error.code) == (state, server, code), health
+
+    def do_waited(self, seat: str, ms: int) -> None:
+        found = self._seats[seat]
+        assert isinstance(found, Seat) and abs(1000 * found.waited - ms) <= 1
+
     def do_store(self, content: Message) -> None:
         self._file = Path(self._cleanups.enter_context(tempfile.TemporaryDirectory()), "borrow")
         self._file.write_text(json.dumps(self._resolve(content)))
 
     def call_checkout(self, name: str, wait_ms: int = 0, **wanted: Any) -> None:
         wait_until = (self._monotonic_ms + wait_ms) / 1000 if wait_ms else None
-        self._calls[name] = Call({"t": "checkout", **fields_of([Request(**wanted)])}, TIMEOUT_S, wait_until)
+        holder = holder_of(*(wanted.pop(field, None) for field in HOLDER_FIELDS))
+        self._calls[name] = Call({"t": "checkout", **fields_of([Request(**wanted)]), **holder}, TIMEOUT_S, wait_until)
         self._router.add(self._calls[name])
 
-    def call_consume(self, name: str, feature: str, count: int) -> None:
-        self._calls[name] = Call(given(t="consume", consumption=random_id(16), feature=feature, count=count), TIMEOUT_S)
+    def call_consume(self, name: str, feature: str, count: int, **holder: str) -> None:
+        body = given(t="consume", consumption=random_id(16), feature=feature, count=count, **holder_of(**holder))
+        self._calls[name] = Call(body, TIMEOUT_S)
+        self._router.add(self._calls[name])
+
+    def call_connect(self, name: str) -> None:
+        self._calls[name] = Call({"t": "connect"}, TIMEOUT_S)
         self._router.add(self._calls[name])
 
     def call_features(self, name: str) -> None:
@@ -128,6 +144,9 @@ class Player:
         except LicenseError as error:
             code = error.code
         self._observe({"t": "result", "call": name, "code": code})
+
+    def _log(self, level: int, message: str) -> None:
+        self.logged.append((level, message))
 
     def _now(self) -> Instant:
         return Instant(self._monotonic_ms / 1000, (self._monotonic_ms + self._offset_ms) / 1000)
@@ -216,10 +235,12 @@ class Scenarios(unittest.TestCase):
     def test_operations(self) -> None:
         self.play_file("operations")
 
+    def test_health(self) -> None:
+        self.play_file("health")
+
     def test_no_file_is_left_out_but_that_for_clients_which_book(self) -> None:
-        self.assertEqual(
-            {one.stem for one in SCENARIOS.glob("*.json")}, {"sessions", "borrows", "calls", "operations", "scheduler"}
-        )
+        played = {"sessions", "borrows", "calls", "operations", "health"}
+        self.assertEqual({one.stem for one in SCENARIOS.glob("*.json")}, {*played, "scheduler"})
 
     def play_file(self, name: str, seed: int = 1) -> None:
         file = json.loads((SCENARIOS / f"{name}.json").read_text("utf-8"))

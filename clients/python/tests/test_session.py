@@ -40,8 +40,9 @@ class Sessions(ScriptedCase):
     def test_heartbeats_report_idle_times_and_deliver_endings(self) -> None:
         holding = self.take()
         self.resume(grants=[GRANT])
-        holding.active_at = 1
-        self.advance(16)
+        self.advance(1)
+        holding.note_activity()
+        self.advance(15)
         self.beat(ending=[{"grant": "g1", "reason": "idle"}])
         self.assertEqual((self.last["idle"], holding.ended), ([{"grant": "g1", "ms": 15_000}], "idle"))
 

@@ -78,6 +78,7 @@ describe.skipIf(!hasVenv)(
       [1, 'working with compare\n'],
       [2, 'working offline: True\n'],
       [3, 'licensed by server\n'],
+      [5, 'ready: True\nwaited 0.0 s\n'],
     ])('runs program %i of its README', async (at, stdout) => {
       const program = await readmeProgram(at, triad.vendorKey);
       const env = { ACME_LICENSE_SERVERS: `${triad.basePort}@127.0.0.1` };

@@ -10,7 +10,7 @@ import threading
 from contextlib import ExitStack, suppress
 from unittest import mock
 
-from lic_client._calls import Call
+from lic_client._call import Call
 
 from . import BOUND_S, new_client
 

@@ -53,10 +53,11 @@ def with_a_fork() -> None:
     with new_client() as client, client.seat("many", on_change=lambda _: None) as seat:
         if (child := os.fork()) == 0:
             with new_client() as own:
-                holds = own.seat("many").holds
-            os._exit(0 if holds and seat.ended == "forked" else 1)
+                own.connect()
+                works = own.health().ready and own.seat("many", user="bob").holds
+            os._exit(0 if works and seat.ended == "forked" and not client.health().ready else 1)
         assert os.waitpid(child, 0)[1] == 0
-        assert seat.holds and client.seat("many").holds
+        assert seat.holds and client.seat("many").holds and client.health().ready
 
 
 def with_a_second_thread() -> None:
