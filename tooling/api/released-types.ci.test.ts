@@ -43,6 +43,8 @@ const accepted: readonly string[] = [
     (path) =>
       `${path} lacks the variant { readonly code: "refusedByOldReleases"; } & Readonly<{ sentence: string; }> & { readonly features?: readonly string[] | undefined; }`,
   ),
+  // A damaged log is cut and amended in one write.
+  'Operation.entries is required',
   // Fields that only unsupported releases omit.
   ...[
     'ApiAccess.status().noticeDetails',
