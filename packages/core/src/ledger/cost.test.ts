@@ -49,6 +49,10 @@ function visitsOf(state: LedgerState): readonly number[] {
     { kind: 'reclaim', at, session, silentMs: 1e9 },
     { kind: 'tick', at: at + 1 },
   ];
+  return countVisits(state, commands);
+}
+
+function countVisits(state: LedgerState, commands: readonly LedgerCommand[]): readonly number[] {
   return commands.map((command) => {
     state.updateHash();
     const before = state.visits;
@@ -57,7 +61,35 @@ function visitsOf(state: LedgerState): readonly number[] {
   });
 }
 
+/** One user holds the only seat that the policy allows, and has an array of tasks waiting. So do `waiters` users of a service. */
+function visitsBesideWaiters(waiters: number): readonly number[] {
+  const state = new LedgerState();
+  applyCommand(state, initializeCommand([{ name: 'compare', count: 10 }]));
+  const rules = ['*', 'service'].map(
+    (name, line) => ({ line, feature: 'compare', kind: 'max', by: 'user', name, count: 1 }) as const,
+  );
+  applyCommand(state, { kind: 'policy', at, text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules } });
+  for (let seq = 1; seq <= waiters; seq++) {
+    applyCommand(state, { ...checkout('array', seq), waitMs: 60_000 });
+    applyCommand(state, { ...checkout('service', seq), user: `user${seq}`, waitMs: 60_000 });
+  }
+  const [ofArray, ofService] = [...state.grants.walk()].map(({ serial }) => `g${serial}`);
+  expect(state.limitWaiters.size).toBe(2 * waiters - 2);
+  return countVisits(state, [
+    checkout('other', 1),
+    { ...checkout('array', waiters + 1), waitMs: 5000 },
+    { kind: 'cancel', ...request('array', waiters + 2), checkoutSeq: 2 },
+    { kind: 'checkin', ...request('array', waiters + 3), grant: ofArray! },
+    { kind: 'checkin', ...request('service', waiters + 1), grant: ofService! },
+    { kind: 'tick', at: at + 1 },
+  ]);
+}
+
 describe('the work of a command', () => {
+  it('does not grow with the number of checkouts that wait for a limit', { tags: 'slow' }, () => {
+    expect(visitsBesideWaiters(1000)).toEqual(visitsBesideWaiters(10));
+  });
+
   it('does not grow with the number of grants, sessions and queue entries', { tags: 'guarantee' }, () => {
     const small = visitsOf(populated(100, 10));
     const large = visitsOf(populated(20_000, 3000));

@@ -25,7 +25,7 @@ import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { userKey } from './pools/holders.ts';
 import { viewPool } from './pools/pool-view.ts';
-import { isTaken } from './pools/pools.ts';
+import { entriesOf, isTaken } from './pools/pools.ts';
 import { locateUser, locationDependencies } from './queries/client-location.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
@@ -212,11 +212,14 @@ export function createLedger(
       return planner.next({ countMax: Infinity, areTermsChanging: false });
     },
     planAssignments,
-    queue: (name) => map(state.features.get(name)?.queue.checkouts ?? [], viewQueuedCheckout),
+    queue(name) {
+      const queue = state.features.get(name)?.queue;
+      return map(queue === undefined ? [] : entriesOf(queue), viewQueuedCheckout);
+    },
     queueNameOf: (name) => state.features.get(name)?.queue.name ?? name,
     queueHeads: () =>
       [...state.queued]
-        .flatMap(({ checkouts }) => checkouts.first() ?? [])
+        .flatMap(({ checkouts, outside }) => checkouts.first() ?? outside.first() ?? [])
         .sort((a, b) => a.serial - b.serial)
         .map(viewQueuedCheckout),
     endingGrants: () => viewGrants(state.endingGrants.walk()),

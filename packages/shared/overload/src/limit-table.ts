@@ -144,6 +144,11 @@ export const limitTable = {
       "entries per address in a feature's queue of 10 000",
       'a checkout is granted or denied immediately',
     ],
+    limitWaitersPerAddress: [
+      50_000,
+      'checkouts of a feature per address that wait for a `max` rule, of 100 000',
+      'a checkout is granted or denied immediately',
+    ],
     requestsPerConnection: [64, 'requests in flight of a connection with a session', waits],
     unreadChars: [128 * MiB, 'unread responses and HTTP bodies', 'the connection with the most unread data is closed'],
   },

@@ -2,13 +2,14 @@ import type { AddedLine } from '../../usage/chain.ts';
 import { trimBookings } from '../bookings/booked-seats.ts';
 import { applyAcceptBorrow } from '../borrows/lost-borrows.ts';
 import { applyReturn } from '../borrows/return-command.ts';
-import { applyAssign, serveOffers } from '../checkout/serve-queue.ts';
+import { applyAssign } from '../checkout/serve-queue.ts';
 import type { LedgerCommand } from '../commands/commands.ts';
 import { rejectTooEarly } from '../commands/version-gates.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import { termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply, LedgerResult } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
+import { admitWaiters, serveAndAdmit } from '../limit-waits/admit-waiters.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { advanceTime } from '../terms/license-time.ts';
 import { finalizeSteps, followClock } from '../terms/time-steps.ts';
@@ -46,7 +47,7 @@ export const notFormed = rejected('NOT_FORMED', 'The ledger is not initialized: 
 export function applyCommand(state: LedgerState, command: LedgerCommand): LedgerResult {
   const reply = command.kind === 'open' ? applyInitialize(state, command) : applyFormed(state, command);
   if (state.isRescanDue) trimBookings(state);
-  serveOffers(state);
+  serveAndAdmit(state);
   const events = state.settle();
   return { reply, events, lines: state.version < termsVersion ? noLines : linesOf(state, events) };
 }
@@ -65,6 +66,7 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
   if (command.kind === 'clock') followClock(state, command);
   if (command.kind === 'acceptTime') finalizeSteps(state);
   advanceTime(state, command.at);
+  admitWaiters(state);
   const tooEarly = rejectTooEarly(command, state.version);
   if (tooEarly !== undefined) return tooEarly;
   switch (command.kind) {

@@ -108,7 +108,7 @@ export function recounting(state: LedgerState, isConcerned: (user: string) => bo
   for (const one of lingering) countLingering(state, one, one.count);
   for (const one of taken) countGrant(state, one);
   for (const entry of queued) countQueued(state, entry);
-  if (queued.length === 0) return;
+  if (queued.length === 0 && ![...state.queued].some(({ outside }) => [...outside].some(ofUsers))) return;
   // `fitPools` also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);

@@ -9,7 +9,7 @@ import {
   ownSeatBorrowsVersion,
   recordedProjectsVersion,
 } from '../contract/ledger-versions.ts';
-import type { GrantView, HolderView, SeatsTaken } from '../contract/views.ts';
+import type { GrantView, HolderView, QueueView, SeatsTaken } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
 
@@ -49,24 +49,16 @@ const recordOf: Recording = {
     ...(times === 1 ? {} : { times }),
     ...holderOf(holder, state),
   }),
-  queued: ({ kind, entry, user, host }, state) => {
-    const { id: place, feature, version, count, untilMs } = entry;
-    const until = instant(untilMs);
-    return {
-      kind,
-      place,
-      feature,
-      ...(version === undefined ? {} : { version }),
-      count,
-      user,
-      host,
-      until,
-      ...holderOf(entry, state),
-    };
-  },
-  unqueued: ({ kind, entry, why, denial }) => {
+  // A wait for a limit is no demand for more seats, so it is recorded only as its outcome.
+  queued: ({ entry }, state) => (entry.limit === 'waiting' ? undefined : queuedRecord(entry, state)),
+  admitted: ({ entry }, state) => queuedRecord(entry, state),
+  unqueued: ({ kind, entry, why, denial }, state) => {
     const { id: place, feature, count } = entry;
-    return { kind, place, feature, count, why, ...(denial && { code: denial.code }), ...viaAndLabel(entry) };
+    if (entry.limit !== 'waiting')
+      return { kind, place, feature, count, why, ...(denial && { code: denial.code }), ...viaAndLabel(entry) };
+    if (denial === undefined) return undefined;
+    const code = denial.code === 'WAIT_OVER' ? 'MAX_REACHED' : denial.code;
+    return { kind: 'denied', code, ...requestOf(entry), ...holderOf(entry, state) };
   },
   booked: ({ kind, grant }, state) => seatsOf(kind, grant, state),
   ending: ({ kind, grant }, state) => {
@@ -219,4 +211,13 @@ function poolOf(state: LedgerState, { feature: name, version }: SeatsTaken): Poo
   if (licensed !== undefined) return licensed;
   for (const pool of state.pools.walk()) if (pool.featureName === name && isIt(pool)) return pool;
   return undefined;
+}
+
+function queuedRecord(entry: QueueView, state: LedgerState): UsageRecord {
+  const until = instant(entry.untilMs);
+  return { kind: 'queued', place: entry.id, ...requestOf(entry), until, ...holderOf(entry, state) };
+}
+
+function requestOf({ feature, version, count, user, host }: QueueView) {
+  return { feature, ...(version === undefined ? {} : { version }), count, user, host };
 }

@@ -287,7 +287,7 @@ describe('the work of a search', () => {
     );
     expect(planner.next(usual)).toHaveLength(seats / 2 - 1);
     const before = state.visits;
-    expect([planner.next(usual), planner.hasWaiters('cad')]).toEqual([[], true]);
+    expect([planner.next(usual), planner.isAbandoned('cad')]).toEqual([[], false]);
     return state.visits - before;
   }
 

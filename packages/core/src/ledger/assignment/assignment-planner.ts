@@ -4,6 +4,7 @@ import type { AssignableView } from '../contract/views.ts';
 import { isAllClosed } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewQueuedCheckout } from '../state/record-views.ts';
+import { isAdmitted } from '../state/records.ts';
 import { AssignmentSearch, namesPool } from './assignment-search.ts';
 import { Lanes } from './lanes.ts';
 import { type Assignment, PendingAssignments } from './pending-assignments.ts';
@@ -79,14 +80,13 @@ export class AssignmentPlanner {
     this.#index?.lanes.returned(session);
   }
 
-  /** Whether the feature's queue has an entry that is being served, or whose session is not absent. */
-  hasWaiters(feature: string): boolean {
+  /** Whether the feature's queue has entries, but only of absent sessions, and none that is being served. */
+  isAbandoned(feature: string): boolean {
     const { state, lanes, pending } = this.#updatedIndex();
     const queue = state.features.get(feature)?.queue;
-    if (queue === undefined) return false;
-    if (pending.hasAnyIn(queue)) return true;
-    for (const lane of lanes.of(queue)) if (lanes.firstOf(lane) !== undefined) return true;
-    return false;
+    if (queue === undefined || queue.checkouts.length === 0 || pending.hasAnyIn(queue)) return false;
+    for (const lane of lanes.of(queue)) if (lanes.firstOf(lane) !== undefined) return false;
+    return true;
   }
 
   /** Whether a pool may begin or expire before a command of this license time is applied. */
@@ -102,6 +102,8 @@ export class AssignmentPlanner {
     if (index.serial === state.serial) return index;
     const entries = state.queuedCheckouts;
     for (let entry = entries.after(index.serial); entry !== undefined; entry = entries.after(entry.serial))
+      if (entry.limitAt === undefined && !isAdmitted(entry) && !index.pending.has(entry)) index.lanes.add(entry);
+    for (const entry of state.admitted.lastWhile(({ turn }) => turn > index.serial))
       if (!index.pending.has(entry)) index.lanes.add(entry);
     index.serial = state.serial;
     return index;

@@ -11,6 +11,7 @@ export function linkBooking(state: LedgerState, booking: Grant): void {
   const under = entryOf(state, booking.booking!);
   under.grants.push(booking);
   state.offers.add(under);
+  state.limitDraws.noteBooking(booking.booking!);
 }
 
 export function unlinkBooking(state: LedgerState, booking: Grant): void {

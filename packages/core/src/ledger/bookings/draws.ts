@@ -40,14 +40,24 @@ export function findDraw(
   if (key === undefined || !state.bookings.has(key)) return undefined;
   const holder = holderFor(state, session, command);
   const claim = { session, holder, display, shareKey, address, feature: feature.name, count, countMin };
-  const verdict = evaluatePolicy(state, feature.name, claim);
-  if (denyAccess(verdict, command) !== undefined) return undefined;
-  return drawsFor(state, key, allowedSources(state, fittingSources(feature, need), claim), claim).find((part) => {
+  return allowedDraw(state, key, allowedSources(state, fittingSources(feature, need), claim), claim);
+}
+
+/** The first of {@link drawsFor} that the policy allows. */
+export function allowedDraw(
+  state: LedgerState,
+  key: string,
+  sources: readonly Source[],
+  claim: Claim & { readonly feature: string },
+): Part | undefined {
+  const verdict = evaluatePolicy(state, claim.feature, claim);
+  if (denyAccess(verdict, claim) !== undefined) return undefined;
+  return drawsFor(state, key, sources, claim).find((part) => {
     const drawn = { ...claim, count: part.count };
     const seats = seatsNeeded(part.source.pool, claimOn(part.source, drawn));
     // The `max` rules must not count these seats for the booking and for the checkout.
     resizeBooking(state, part.drawsFrom!, -seats);
-    const exceeded = exceededAt(state, verdict, part.source, drawn);
+    const exceeded = exceededAt(state, verdict, part.source, drawn, true);
     resizeBooking(state, part.drawsFrom!, seats);
     return exceeded === undefined;
   });

@@ -1,5 +1,5 @@
 import { isAwaited } from '../bookings/joint-bookings.ts';
-import { unreservedFor } from '../checkout/seat-search.ts';
+import { leavesEnough, unreservedFor } from '../checkout/seat-search.ts';
 import type { BorrowCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { namedBorrowsVersion } from '../contract/ledger-versions.ts';
@@ -107,7 +107,7 @@ function denyOverMax(
   { name, count, share }: { readonly name: string; readonly count: number; readonly share: Share | undefined },
   claim: Claimant,
 ): Denial | undefined {
-  const exceeded = firstBeyond(evaluatePolicy(state, name, claim), count, share?.serial);
+  const exceeded = firstBeyond(state.limitWaiters, evaluatePolicy(state, name, claim), count, share?.serial);
   return exceeded && denyMax(exceeded, command, name);
 }
 
@@ -182,7 +182,10 @@ function choose(
   const facts = seatFacts(open, feature.queue.checkouts.length);
   const unreserved = unreservedFor(state, claim);
   const floating = withinLimit.filter(({ source }) => !isNamed(source.pool));
-  const unawaited = floating.filter(({ source }) => command.pastQueue === true || !isAwaited(state, source.pool));
+  const unawaited = floating.filter(
+    ({ source: { pool }, needed }) =>
+      command.pastQueue === true || !isAwaited(state, pool) || leavesEnough(state, pool, claim, needed),
+  );
   const free = unawaited.filter(({ source, needed }) => needed <= freeSeats(source.pool));
   const found = free.find(({ source, needed }) => needed <= unreserved(source.pool));
   if (found !== undefined) return found.source;

@@ -4,7 +4,7 @@ import { sourcesFor } from '../policy/access.ts';
 import { areWithinReach, isWithinReach } from '../policy/reach.ts';
 import { claimOn } from '../pools/claims.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import type { QueuedCheckout, Source } from '../state/records.ts';
+import { isAdmitted, type QueuedCheckout, type Source } from '../state/records.ts';
 
 // A queue entry keeps later requests from a pool only if checkins could make that pool serve it. So an entry that waits
 // for a future license blocks nobody, and a large one does not block a small pool.
@@ -12,7 +12,8 @@ import type { QueuedCheckout, Source } from '../state/records.ts';
 /** Registers an entry with the pools whose seats are kept for it. A booking is registered once it has all its parts. */
 export function awaitPools(state: LedgerState, entry: QueuedCheckout): void {
   if (!isJoint(entry)) {
-    for (const { pool } of awaitedSources(state, entry)) pool.awaitedBy.add(entry);
+    for (const source of awaitedSources(state, entry))
+      source.pool.awaitedBy.add(entry, isAdmitted(entry) ? claimOn(source, entry).count : 0);
     return;
   }
   if (entry.featuresToBook.at(-1) !== entry.feature.name) return;

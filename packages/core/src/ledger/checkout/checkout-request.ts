@@ -4,6 +4,7 @@ import { bookingsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
+import { waitForLimit } from '../limit-waits/wait-for-limit.ts';
 import { assignSeatOnFirstUse } from '../pools/named-seat-assignment.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import { holderFor } from '../state/holder-identity.ts';
@@ -49,14 +50,22 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
     case 'wait': {
       const found =
         command.book === true ? enqueueBooking(state, session, command) : [enqueue(state, session, command, decision)];
-      if ('code' in found) return denied(state, session, command, found);
-      const entries = found.map(viewQueuedCheckout);
-      for (const entry of entries) state.events.push({ kind: 'queued', entry, user: entry.user, host: entry.host });
-      return { kind: 'queued', epoch, entry: entries[0]! };
+      return 'code' in found ? waitOrDeny(state, session, command, found) : queued(state, epoch, found);
     }
     case 'deny':
-      return denied(state, session, command, decision.denial);
+      return waitOrDeny(state, session, command, decision.denial);
   }
+}
+
+function waitOrDeny(state: LedgerState, session: Session, command: CheckoutCommand, denial: Denial): LedgerReply {
+  const found = waitForLimit(state, session, command, denial);
+  return 'code' in found ? denied(state, session, command, found) : queued(state, session.epoch, found);
+}
+
+function queued(state: LedgerState, epoch: number, parts: readonly QueuedCheckout[]): LedgerReply {
+  const entries = parts.map(viewQueuedCheckout);
+  for (const entry of entries) state.events.push({ kind: 'queued', entry, user: entry.user, host: entry.host });
+  return { kind: 'queued', epoch, entry: entries[0]! };
 }
 
 /**

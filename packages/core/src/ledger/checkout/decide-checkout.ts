@@ -16,7 +16,7 @@ import { allowedSources, evaluatePolicy } from '../policy/access.ts';
 import { exceededAt, exceededWaiting, seatsAllowed, seatsAllowedInPools } from '../policy/max-rules.ts';
 import type { Request } from '../policy/reach.ts';
 import { firstBlockingReservation } from '../policy/reserve-rules.ts';
-import { type Claim, type Need, needOf, type Part } from '../pools/claims.ts';
+import { type Claim, claimOn, type Need, needOf, type Part } from '../pools/claims.ts';
 import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
@@ -33,6 +33,7 @@ import {
   firstWithSeats,
   isOnlyReserved,
   isOwnReserved,
+  leavesEnough,
 } from './seat-search.ts';
 
 /** The decision on a checkout. */
@@ -207,7 +208,10 @@ export function narrowByPolicy(
   // A pool with a queue serves only that queue, unless the command says `pastQueue` or the client has reserved seats.
   const open = usable.filter(
     (source) =>
-      command.pastQueue === true || !isAwaited(state, source.pool) || isOwnReserved(state, { source, count }, claim),
+      command.pastQueue === true ||
+      !isAwaited(state, source.pool) ||
+      isOwnReserved(state, { source, count }, claim) ||
+      leavesEnough(state, source.pool, claim, claimOn(source, claim).count),
   );
   return { feature, need, verdict, claim, allowed, inForce, usable, open };
 }
@@ -243,7 +247,8 @@ function queueOrDeny(state: LedgerState, command: CheckoutCommand, candidates: C
   const beyond = exceededWaiting(state, verdict, allowed, claim);
   if (beyond !== undefined) return denied(denyMax(beyond.counted, command, beyond.name));
   const queued = feature.queue.checkouts.length;
-  if (queued < ledgerLimits.queuePerFeatureMax) return { kind: 'wait', feature, need, count: claim.count };
+  if (queued - feature.queue.admitted < ledgerLimits.queuePerFeatureMax)
+    return { kind: 'wait', feature, need, count: claim.count };
   const what = `${queued} checkouts wait for "${command.feature}".`;
   return denied(deny('QUEUE_FULL', command, what, seatFacts(inForce, queued)));
 }

@@ -6,11 +6,12 @@ import type { Denial } from '../contract/denial.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { personalKeyIn } from '../denials/key-denials.ts';
+import { awaitLimits } from '../limit-waits/demands.ts';
 import { sourcesFor } from '../policy/access.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import type { Need } from '../pools/claims.ts';
 import { awaitOffers, forgetOffers } from '../pools/holders.ts';
-import { dropUnusedFeature } from '../pools/pools.ts';
+import { dropUnusedFeature, fileEntry, unfileEntry } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import { addLease, dropLease } from '../sessions/session-leases.ts';
@@ -19,7 +20,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewQueuedCheckout } from '../state/record-views.ts';
-import type { Feature, QueuedCheckout, Session } from '../state/records.ts';
+import { type Feature, isAdmitted, type QueuedCheckout, type Session } from '../state/records.ts';
 import { awaitPools } from './awaited-pools.ts';
 
 /** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */
@@ -27,14 +28,34 @@ export function enqueue(
   state: LedgerState,
   session: Session,
   command: CheckoutCommand,
-  request: { readonly feature: Feature; readonly need: Need; readonly count: number },
+  { feature, need, count }: Pick<EntryRequest, 'feature' | 'need' | 'count'>,
   featuresToBook: readonly string[] = [],
 ): QueuedCheckout {
+  const entry = entryFor(state, session, command, { feature, need, count, featuresToBook, serial: state.serial + 1 });
+  addEntry(state, entry);
+  return entry;
+}
+
+interface EntryRequest extends Pick<QueuedCheckout, 'feature' | 'count' | 'serial' | 'featuresToBook'> {
+  readonly need: Need;
+  readonly limitAt?: number;
+}
+
+/** Makes the entry of a checkout, without adding it to the state. */
+export function entryFor(
+  state: LedgerState,
+  session: Session,
+  command: CheckoutCommand,
+  request: EntryRequest,
+): QueuedCheckout {
+  const { serial, featuresToBook, limitAt } = request;
   const passedMs = Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(command.waitMs! / 2));
   const { pool } = fittingSources(request.feature, request.need)[0]!;
-  const entry = newQueuedCheckout(
+  return newQueuedCheckout(
     {
-      serial: state.nextSerial(),
+      serial,
+      turn: serial,
+      limitAt,
       session,
       holder: holderFor(state, session, command),
       version: request.need.version,
@@ -55,9 +76,13 @@ export function enqueue(
     },
     request.feature,
   );
+}
+
+/** Adds an entry that has the next serial to the state. */
+export function addEntry(state: LedgerState, entry: QueuedCheckout): void {
+  state.nextSerial();
   state.add(entry);
   linkQueuedCheckout(state, entry);
-  return entry;
 }
 
 export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, feature: Feature): QueuedCheckout {
@@ -85,6 +110,8 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
     featuresToBook: fields.featuresToBook,
     keepsFromMs: fields.keepsFromMs,
     personalKey: fields.personalKey,
+    limitAt: fields.limitAt,
+    turn: fields.turn,
     keyExpiry: undefined,
     isBooking: fields.featuresToBook.length > 0,
     priority: 0,
@@ -102,14 +129,61 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   session.queued++;
   addLease(session, entry.leaseMs, entry.holdMs);
   feature.queued++;
-  countQueued(state, entry);
-  feature.queue.checkouts.add(entry);
-  state.queued.add(feature.queue);
   state.deadlines.add(entry);
+  awaitKeyExpiry(state, entry);
+  if (entry.limitAt === undefined) joinQueue(state, entry);
+  else waitOutside(state, entry);
+}
+
+function joinQueue(state: LedgerState, entry: QueuedCheckout): void {
+  countQueued(state, entry);
+  fileEntry(state, entry);
   awaitSeats(state, entry);
   awaitPools(state, entry);
   awaitBooking(state, entry);
-  awaitKeyExpiry(state, entry);
+  if (!isAdmitted(entry)) return;
+  state.admitted.add(entry);
+  state.limitPlaces.count(entry, 1);
+}
+
+function quitQueue(state: LedgerState, entry: QueuedCheckout): void {
+  const pools = sourcesFor(state, entry).map(({ pool }) => pool);
+  for (const pool of pools) {
+    pool.waiting--;
+    pool.awaitedBy.delete(entry);
+    pool.jointWaiting.delete(entry);
+  }
+  forgetOffers(entry, pools);
+  forgetBooking(state, entry);
+  unfileEntry(state, entry);
+  uncountQueued(state, entry);
+  if (!isAdmitted(entry)) return;
+  state.admitted.delete(entry);
+  state.limitPlaces.count(entry, -1);
+}
+
+/** An entry that waits for a limit counts toward no rule, and keeps no seats from others. */
+function waitOutside(state: LedgerState, entry: QueuedCheckout): void {
+  fileEntry(state, entry);
+  awaitLimits(state, entry);
+  state.limitDraws.add(entry);
+  state.limitPlaces.count(entry, 1);
+}
+
+function quitOutside(state: LedgerState, entry: QueuedCheckout): void {
+  unfileEntry(state, entry);
+  state.limitWaiters.delete(entry);
+  state.limitDraws.delete(entry);
+  state.limitPlaces.count(entry, -1);
+}
+
+/** Moves an entry that has waited for a limit to the end of its queue, with the count that its limits allow. */
+export function admitToQueue(state: LedgerState, entry: QueuedCheckout, count: number): void {
+  quitOutside(state, entry);
+  state.change(entry, { limitAt: undefined, turn: state.nextSerial(), count });
+  joinQueue(state, entry);
+  state.offers.add({ waiting: [entry] });
+  state.events.push({ kind: 'admitted', entry: viewQueuedCheckout(entry) });
 }
 
 export function awaitKeyExpiry(state: LedgerState, entry: QueuedCheckout): void {
@@ -163,17 +237,8 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   dropLease(session, entry.leaseMs, entry.holdMs);
   state.deadlines.delete(entry);
   forgetKeyExpiry(state, entry);
-  const pools = sourcesFor(state, entry).map(({ pool }) => pool);
-  for (const pool of pools) {
-    pool.waiting--;
-    pool.awaitedBy.delete(entry);
-    pool.jointWaiting.delete(entry);
-  }
-  forgetOffers(entry, pools);
-  forgetBooking(state, entry);
-  feature.queue.checkouts.delete(entry);
-  uncountQueued(state, entry);
+  if (entry.limitAt === undefined) quitQueue(state, entry);
+  else quitOutside(state, entry);
   feature.queued--;
-  if (feature.queue.checkouts.length === 0) state.queued.delete(feature.queue);
   dropUnusedFeature(state, feature);
 }

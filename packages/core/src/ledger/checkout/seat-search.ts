@@ -1,5 +1,6 @@
 import { unkeptSeats } from '../bookings/joint-bookings.ts';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import type { Requester } from '../policy/access.ts';
 import { ownReserved, unreservedIn } from '../policy/reserve-rules.ts';
 import { type Claim, claimOn, type Part } from '../pools/claims.ts';
 import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
@@ -47,6 +48,17 @@ export function unreservedFor(
     const unreserved = unreservedIn(state, pool, claim);
     return pool.jointWaiting.size === 0 ? unreserved : Math.min(unreserved, unkeptSeats(state, pool, claim));
   };
+}
+
+/**
+ * Whether all who wait for the pool came from a wait for a limit, and still find their seats if the claim takes `seats`.
+ * Such entries pass through the queue even while the pool has plenty, so they must not close it to others.
+ */
+export function leavesEnough(state: LedgerState, pool: Pool, claim: Requester, seats: number): boolean {
+  const { admittedSeats } = pool.awaitedBy;
+  return (
+    admittedSeats !== undefined && seats + admittedSeats <= Math.min(roomIn(pool), unreservedFor(state, claim)(pool))
+  );
 }
 
 /** The first source in which the claim needs no free seat, because it shares a seat or reuses lingering seats. */

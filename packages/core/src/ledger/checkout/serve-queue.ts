@@ -39,6 +39,7 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
   const entry = state.queuedCheckouts.get(serialOf('q', command.entry));
   if (entry === undefined || state.isDue(entry.untilMs, entry.serial))
     return rejected('UNKNOWN_ENTRY', `The queue place ${command.entry} has ended meanwhile.`);
+  if (entry.limitAt !== undefined) return rejected('NO_SEATS', 'The checkout is waiting for a policy limit.');
   if (isClosed(state, entry.feature.name))
     return rejected('NOT_OPEN_YET', 'Checkouts are not open: the place is kept.');
   const { session } = entry;
@@ -47,7 +48,7 @@ export function applyAssign(state: LedgerState, command: AssignCommand): LedgerR
   const entries = partsOf(entry);
   const parts = seatsForAll(state, entries, command.pool);
   if (parts === undefined) return rejected('NO_SEATS', 'The seats are taken meanwhile: the place is kept.');
-  const grants = entries.map((one, at) => serve(state, one, parts[at]!));
+  const grants = entries.map((one, at) => serveEntry(state, one, parts[at]!));
   return { kind: 'granted', epoch: session.epoch, grant: viewGrant(grants[0]!) };
 }
 
@@ -113,17 +114,19 @@ function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
   for (const entry of [...entries].sort(compareQueued)) {
     state.visits++;
     entries.delete(entry);
-    if (entry.isBooking) continue;
+    // An entry that was admitted in this command may have ended since.
+    if (entry.isBooking || !entry.isLive) continue;
     const sources = openSourcesFor(state, entry);
     const [drawn] = entry.booking === undefined ? [] : drawsFor(state, entry.booking, sources, entry);
     const part = drawn ?? ownSeat(state, sources, entry) ?? firstOffered(sources, entry);
-    if (part !== undefined) serve(state, entry, part);
+    if (part !== undefined) serveEntry(state, entry, part);
     if (drawn !== undefined && state.offers.size > 0) return;
   }
   state.offers.clear();
 }
 
-function serve(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
+/** Turns a queue entry into a grant. */
+export function serveEntry(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
   const { session, holder, display, shareKey, address, checkoutSeq, booking, isBooking } = entry;
   dropQueuedCheckout(state, entry);
   assignSeatOnFirstUse(state, part.source.pool, identityOf(entry).user);

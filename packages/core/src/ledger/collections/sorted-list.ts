@@ -43,6 +43,17 @@ export class SortedList<T> implements Iterable<T> {
     return items.slice(Math.max(0, items.length - count));
   }
 
+  /** The items at the end of the list that pass the test, the last one first. */
+  *lastWhile(isWanted: (item: T) => boolean): IterableIterator<T> {
+    for (let at = this.#blocks.length - 1; at >= 0; at--) {
+      const block = this.#blocks[at]!;
+      for (let index = block.length - 1; index >= 0; index--) {
+        if (!isWanted(block[index]!)) return;
+        yield block[index]!;
+      }
+    }
+  }
+
   add(item: T): void {
     this.#length++;
     const at = this.#blockOf(item);

@@ -39,7 +39,7 @@ export const denialCodes = {
   },
   MAX_REACHED: {
     source: 'policy',
-    explanation: 'Waiting does not help with a policy limit. Check in a seat, or ask the administrator.',
+    explanation: 'Check in a seat, wait if the checkout alone is within the limit, or ask the administrator.',
   },
   EXCLUDED: {
     source: 'policy',

@@ -8,7 +8,10 @@ import type { Administrator, ConsumptionView, GrantView, NamedSeatView, QueueVie
 export type LedgerEvent =
   /** Seats were granted. If the checkout was queued, `place` is the id of its former queue entry. */
   | { readonly kind: 'granted'; readonly grant: GrantView; readonly fromQueue: boolean; readonly place?: string }
+  /** A checkout began to wait, in the queue or for a limit. */
   | { readonly kind: 'queued'; readonly entry: QueueView; readonly user: string; readonly host: string }
+  /** A checkout that waited for a limit has joined the queue. */
+  | { readonly kind: 'admitted'; readonly entry: QueueView }
   /** A request was denied. `times` counts the equal denials since the last such event, which have no `label`. */
   | ({ readonly kind: 'denied'; readonly times: number } & DeniedRequest)
   /** The unused seats of a booking have changed to the grant's `count`. */

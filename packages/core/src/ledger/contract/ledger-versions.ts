@@ -114,6 +114,9 @@ export const holderFieldsVersion = 16;
 /** The settings may change after forming. Adds `configure`, `retireSettings` and `prolongWait`. */
 export const changedSettingsVersion = 16;
 
+/** A checkout with a wait that exceeds a `max` rule waits for that rule. */
+export const limitWaitsVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -8,6 +8,13 @@ export const ledgerLimits = {
   grantsPerSessionMax: 10_000,
   /** Waiting entries of one feature; one more is denied `QUEUE_FULL`. */
   queuePerFeatureMax: 10_000,
+  /**
+   * Checkouts of one feature that wait or have waited for a `max` rule; one more is denied `QUEUE_FULL`. They don't
+   * count toward `queuePerFeatureMax`, even after they have joined the queue.
+   */
+  limitWaitersPerFeatureMax: 100_000,
+  /** Those of `limitWaitersPerFeatureMax` that one user may have. */
+  limitWaitersPerUserMax: 20_000,
   /** Bookings and queue entries under one key; one more booking is denied `TOO_MANY_GRANTS`. */
   bookingsPerKeyMax: 1000,
   /**

@@ -101,12 +101,14 @@ export interface QueueView extends HolderView {
   readonly version?: string;
   readonly count: number;
   readonly checkoutSeq: number;
-  /** The entry's position in its queue, counted from 1. */
+  /** The entry's position in its queue, counted from 1. Those that wait for a limit come last. */
   readonly position: number;
   /** License time at which the wait ends, UTC milliseconds. */
   readonly untilMs: number;
   /** Set if the entry is part of a booking of several features, whose entries are served together. */
   readonly isJoint?: true;
+  /** Set if a `max` rule made the checkout wait: `waiting` outside the queue, and `admitted` once it has joined it. */
+  readonly limit?: 'waiting' | 'admitted';
 }
 
 /** A queue entry that can be served now. */

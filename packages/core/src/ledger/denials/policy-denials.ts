@@ -3,6 +3,7 @@ import type { Counted, Verdict } from '../../policy/policy-index.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { allowedSources, askerOf, evaluatePolicy, type Requester } from '../policy/access.ts';
+import type { Reached } from '../policy/max-rules.ts';
 import type { Claimant } from '../pools/claims.ts';
 import { sourcesInForce } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -52,17 +53,18 @@ export function denyExcludedSources(
   return denyCount(request, sourcesInForce(admitted));
 }
 
-/** Denies a request that exceeds a `max` rule. */
-export function denyMax(
-  { counted: { rule, count, tally }, subject }: Counted,
-  request: SeatRequest,
-  name = request.feature,
-): Denial {
-  const view = viewRule(rule);
+/** Denies a request that exceeds a `max` rule, or would overtake a checkout that waits for it. */
+export function denyMax(limit: Reached, request: SeatRequest, name = request.feature): Denial {
+  const awaited = limit.isAwaited === true ? ' An earlier checkout is waiting for the rest.' : '';
+  const rule = policyRule(viewRule(limit.counted.rule));
+  return deny('MAX_REACHED', request, `${limitText(limit, name)}${awaited}`, { rule });
+}
+
+/** The stored sentence that says what a limit on the feature `name` allows and counts. */
+export function limitText({ counted: { rule, count, tally }, subject }: Counted, name: string): string {
   const whom = `${rule.by} ${subject === '' ? rule.name : subject}`;
   const has = tally.of(subject);
-  const what = `Line ${view.line} of the policy lets ${whom} have ${count} seats of "${name}", and ${has} are held or waited for.`;
-  return deny('MAX_REACHED', request, what, { rule: policyRule(view) });
+  return `Line ${rule.line} of the policy lets ${whom} have ${count} seats of "${name}", and ${has} are held or waited for.`;
 }
 
 /**

@@ -1,13 +1,16 @@
+import { viewRule } from '../../policy/document.ts';
+import { partsOf } from '../bookings/joint-bookings.ts';
 import type { Denial } from '../contract/denial.ts';
+import { demandsOf, roomAfter } from '../limit-waits/demands.ts';
 import { evaluatePolicy, sourcesFor } from '../policy/access.ts';
 import { fittingSources, sourcesInForce } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
 import { withRule } from './deciding-rule.ts';
-import { deny, seatFacts } from './deny.ts';
+import { deny, policyRule, seatFacts } from './deny.ts';
 import { denyUnlicensedSeats } from './license-denials.ts';
 import { denyUnnamed } from './named-user-denials.ts';
-import { denyAccess, denyExcludedSources } from './policy-denials.ts';
+import { denyAccess, denyExcludedSources, denyMax, limitText } from './policy-denials.ts';
 
 /** The denial for a queued checkout that nothing can serve any more. */
 export function denyStranded(state: LedgerState, entry: QueuedCheckout): Denial {
@@ -29,17 +32,30 @@ export function denyStranded(state: LedgerState, entry: QueuedCheckout): Denial 
   return withRule(state, denial, entry);
 }
 
+/** Denies a checkout, or the parts of a booking, that would exceed a limit in the queue even if it counted nothing else. */
+export function denyTooLow(state: LedgerState, parts: readonly QueuedCheckout[]): Denial | undefined {
+  const demand = demandsOf(state, parts).find(({ counted, seats }) => seats > counted.count);
+  if (demand === undefined) return undefined;
+  const [part] = demand.prices.keys();
+  return denyMax(demand, { feature: part!.feature.name, count: part!.count }, demand.name);
+}
+
 /** The denial for a queued checkout whose waiting time is over. */
 export function denyWaitOver(state: LedgerState, entry: QueuedCheckout): Denial {
   const { feature, count } = entry;
   const sources = usableFor(state, entry);
   const request = { feature: feature.name, count };
+  if (entry.limitAt !== undefined) {
+    const demands = demandsOf(state, partsOf(entry));
+    const demand = demands.find((one) => roomAfter(one) < 0) ?? demands.find((one) => state.limitWaiters.firstAt(one));
+    if (demand !== undefined)
+      return deny('WAIT_OVER', request, limitText(demand, demand.name), {
+        rule: policyRule(viewRule(demand.counted.rule)),
+      });
+  }
   // The queue length excludes this checkout.
-  return withRule(
-    state,
-    deny('WAIT_OVER', request, `"${feature.name}":`, seatFacts(sources, feature.queue.checkouts.length - 1)),
-    entry,
-  );
+  const queued = feature.queue.checkouts.length - Number(entry.limitAt === undefined);
+  return withRule(state, deny('WAIT_OVER', request, `"${feature.name}":`, seatFacts(sources, queued)), entry);
 }
 
 function usableFor(state: LedgerState, entry: QueuedCheckout): readonly Source[] {

@@ -1,5 +1,4 @@
 import type { PolicyIndex } from '../../policy/policy-index.ts';
-import { claimOn } from '../pools/claims.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type Grant, type QueuedCheckout, seatsAsked } from '../state/records.ts';
 import { askerOf, evaluatePolicy, type Requester, sourcesFor } from './access.ts';
@@ -24,6 +23,9 @@ export function countGrant(state: LedgerState, grant: Taken): void {
 export function uncountGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state.policy, grant, 'remove');
   changeTallies(state.nextPolicy?.index, grant, 'remove');
+  for (const name of [grant.pool.featureName, grant.covered?.feature])
+    if (name !== undefined && state.limitWaiters.size > 0)
+      for (const limit of evaluatePolicy(state, name, grant)?.max ?? []) state.limitWaiters.noteRoom(limit);
 }
 
 /**
@@ -57,17 +59,18 @@ export function uncountQueued(state: LedgerState, entry: QueuedCheckout): void {
 
 function changeQueuedTallies(state: LedgerState, entry: QueuedCheckout, change: 'add' | 'remove'): void {
   if (state.policy === undefined) return;
-  const count = (name: string, seats: number): void => {
-    for (const { counted, subject } of evaluatePolicy(state, name, entry)!.max)
-      counted.tally[change](subject, seats, undefined);
-  };
-  count(entry.feature.name, entry.count);
+  for (const [name, price] of queuedPrices(state, entry))
+    for (const limit of evaluatePolicy(state, name, entry)!.max) {
+      limit.counted.tally[change](limit.subject, entry.count * price, undefined);
+      if (change === 'remove') state.limitWaiters.noteRoom(limit);
+    }
+}
+
+/** The features whose `max` rules count a queued checkout, each with its seats for one requested seat. */
+export function queuedPrices(state: LedgerState, entry: QueuedCheckout): ReadonlyMap<string, number> {
+  const prices = new Map([[entry.feature.name, 1]]);
   // The checkout will use one version of a suite, so it counts once, at the highest price.
-  const most = new Map<string, number>();
-  for (const source of sourcesFor(state, entry)) {
-    const { featureName } = source.pool;
-    if (source.covered !== undefined)
-      most.set(featureName, Math.max(most.get(featureName) ?? 0, claimOn(source, entry).count));
-  }
-  for (const [name, seats] of most) count(name, seats);
+  for (const { pool, covered } of sourcesFor(state, entry))
+    if (covered !== undefined) prices.set(pool.featureName, Math.max(prices.get(pool.featureName) ?? 0, covered.price));
+  return prices;
 }

@@ -1,7 +1,9 @@
 import { IndexedHeap } from '@lic/interfaces/internal';
 import { SortedList } from '../collections/sorted-list.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
+import { byArrival } from '../state/limit-waiters.ts';
 import type { CoveredFeature } from '../state/pool-terms.ts';
+import { PoolWaiters } from '../state/pool-waiters.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import {
@@ -9,9 +11,11 @@ import {
   compareQueued,
   type Feature,
   type Grant,
+  isAdmitted,
   type KnownEnd,
   type Pool,
   type Queue,
+  type QueuedCheckout,
 } from '../state/records.ts';
 import { exactNames } from '../state/seat-names.ts';
 import { newNames } from './named-users.ts';
@@ -72,7 +76,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     covered: nothingCovered,
     isOfTokens: false,
     waiting: 0,
-    awaitedBy: new Set(),
+    awaitedBy: new PoolWaiters(),
     jointWaiting: new Map(),
   };
 }
@@ -105,7 +109,29 @@ export function featureOf(state: LedgerState, name: string): Feature {
 }
 
 export function newQueue(name: string): Queue {
-  return { name, checkouts: new SortedList(compareQueued), pools: [], mayHaveStranded: true };
+  const checkouts = new SortedList(compareQueued);
+  return { name, checkouts, admitted: 0, outside: byArrival(), pools: [], mayHaveStranded: true };
+}
+
+/** The entries of a queue in its order, and then those that wait for a limit. */
+export function* entriesOf({ checkouts, outside }: Queue): IterableIterator<QueuedCheckout> {
+  yield* checkouts;
+  yield* outside;
+}
+
+/** Puts an entry into its feature's queue, or outside it if it waits for a limit. */
+export function fileEntry(state: LedgerState, entry: QueuedCheckout): void {
+  const { queue } = entry.feature;
+  (entry.limitAt === undefined ? queue.checkouts : queue.outside).add(entry);
+  if (isAdmitted(entry)) queue.admitted++;
+  state.queued.add(queue);
+}
+
+export function unfileEntry(state: LedgerState, entry: QueuedCheckout): void {
+  const { queue } = entry.feature;
+  (entry.limitAt === undefined ? queue.checkouts : queue.outside).delete(entry);
+  if (isAdmitted(entry)) queue.admitted--;
+  if (queue.checkouts.length + queue.outside.length === 0) state.queued.delete(queue);
 }
 
 /** Deletes a feature that is not licensed and has no queued checkouts. */

@@ -5,7 +5,6 @@ import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { askerOf } from '../policy/access.ts';
-import { claimOn } from '../pools/claims.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { FrozenView } from '../state/frozen-view.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -82,10 +81,12 @@ class PolicyScan {
   check(record: LedgerRecord): void {
     if (record.kind === kinds.queued) {
       const asker = askerOf(record);
-      this.#check(record.feature.name, asker, record.count, undefined);
+      // A checkout that waits for a limit counts toward no rule.
+      const count = record.limitAt === undefined ? record.count : 0;
+      this.#check(record.feature.name, asker, count, undefined);
       for (const source of fittingSources(record.feature, record))
         if (source.covered !== undefined)
-          this.#check(source.pool.featureName, asker, claimOn(source, record).count, undefined);
+          this.#check(source.pool.featureName, asker, count * source.covered.price, undefined);
     } else if (record.kind === kinds.grant || record.kind === kinds.borrow) {
       const taken = record.kind === kinds.grant ? record : seatsOf(record);
       const { pool, count, covered, share } = taken;

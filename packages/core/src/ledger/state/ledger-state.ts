@@ -9,6 +9,7 @@ import { UserNames } from '../../policy/user-names.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import { IdIndex } from '../collections/id-index.ts';
 import { RecordTable } from '../collections/record-table.ts';
+import { SortedList } from '../collections/sorted-list.ts';
 import type { InstallCommand } from '../commands/commands.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import {
@@ -20,6 +21,9 @@ import {
 } from '../contract/ledger-versions.ts';
 import { type IndexedPolicy, policyUnder } from './indexed-policy.ts';
 import { LedgerGlobals, streamGlobals } from './ledger-globals.ts';
+import { LimitDraws } from './limit-draws.ts';
+import { LimitPlaces } from './limit-places.ts';
+import { LimitWaiters } from './limit-waiters.ts';
 import { writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type {
@@ -116,8 +120,13 @@ export class LedgerState extends LedgerGlobals {
   /** How named and shared seats are indexed by user. It follows {@link LedgerState.policyNames}. */
   seatNames: SeatNames = exactNames;
   readonly features = new Map<string, Feature>();
-  /** The queues that are not empty. */
+  /** The queues that have entries, inside or outside. */
   readonly queued = new Set<Queue>();
+  readonly limitWaiters = new LimitWaiters();
+  readonly limitPlaces = new LimitPlaces();
+  readonly limitDraws = new LimitDraws();
+  /** The entries that are in a queue after a wait for a limit, in the order of their admission. */
+  readonly admitted = new SortedList<QueuedCheckout>((a, b) => a.turn - b.turn);
   /** Raised whenever the order of queue entries, or the pools and rules that apply to them, may have changed. */
   queueRevision = 0;
   /** The entries whose seats a leader counts as taken while it looks for further assignments. Never set in a command. */
@@ -166,8 +175,8 @@ export class LedgerState extends LedgerGlobals {
   readonly consumptionsById = new IdIndex<Consumption>();
   /** The bookings and the queue entries that name them, by the hash of the booking key. */
   readonly bookings = new Map<string, BookingKey>();
-  /** Holders and keys with seats that queued checkouts could use now. Empty between commands. */
-  readonly offers = new Set<Holder | BookingKey>();
+  /** Queued checkouts for which a holder or a booking may have seats now. Empty between commands. */
+  readonly offers = new Set<Pick<Holder | BookingKey, 'waiting'>>();
   /**
    * Set when the license terms or the time have changed so that any queued checkout might now share seats.
    * `trimBookings` then examines all bookings, and `serveOffers` all queues.

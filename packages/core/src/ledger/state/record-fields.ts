@@ -55,6 +55,8 @@ const bookingFollows = 2 ** 21;
 const keyFollows = 2 ** 22;
 /** Added to the count of a queue entry: its holder follows. */
 const holderFollows = 2 ** 23;
+/** Added to the count of a queue entry: the fields about its wait for a limit follow. */
+const limitWaitFollows = 2 ** 24;
 /** Added to the period of a meter: the count that a reset has moved follows. */
 const movedFollows = 16;
 /** Appended to a session's secret hash: project and product follow. */
@@ -179,14 +181,19 @@ export const recordFields = {
       (hasMoreFields(entry) ? moreFollows : 0) +
       (entry.booking === undefined ? 0 : bookingFollows) +
       (entry.personalKey === undefined ? 0 : keyFollows) +
-      (entry.holder === undefined ? 0 : holderFollows);
+      (entry.holder === undefined ? 0 : holderFollows) +
+      (entry.limitAt === undefined && entry.turn === entry.serial ? 0 : limitWaitFollows);
     const marked = stream.uint(entry.count + marks);
-    if (marked >= 2 * holderFollows) throw new RangeError('marks that do not exist');
+    if (marked >= 2 * limitWaitFollows) throw new RangeError('marks that do not exist');
     const hasMore = (marked & moreFollows) !== 0;
     const hasBooking = (marked & bookingFollows) !== 0;
     const count = marked % moreFollows;
+    const hasLimitWait = (marked & limitWaitFollows) !== 0;
+    const turn = hasLimitWait ? stream.uint(entry.turn) : serial;
     return {
       serial,
+      turn,
+      limitAt: hasLimitWait && turn === serial ? stream.uint(entry.limitAt ?? 0) : undefined,
       session,
       feature,
       version: versionText === '' ? undefined : parsed(versionText, entry.version),

@@ -5,6 +5,7 @@ import type { LeaseBounds } from './ledger-state.ts';
 import {
   type Borrow,
   type Grant,
+  isAdmitted,
   type Linger,
   type NamedSeat,
   type QueuedCheckout,
@@ -116,16 +117,20 @@ function viewUnheld({ pool, count, user, host, sinceMs }: Linger | Borrow): Omit
 }
 
 export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
+  const { checkouts, outside } = entry.feature.queue;
+  const isOutside = entry.limitAt !== undefined;
   const view: QueueView = {
     id: entryId(entry.serial),
     session: entry.session.id,
     feature: entry.feature.name,
     count: entry.count,
     checkoutSeq: entry.checkoutSeq,
-    position: entry.feature.queue.checkouts.indexOf(entry) + 1,
+    position: 1 + (isOutside ? checkouts.length + outside.indexOf(entry) : checkouts.indexOf(entry)),
     untilMs: entry.untilMs,
     ...viewHolder(identityOf(entry)),
     ...(entry.featuresToBook.length > 1 && { isJoint: true }),
+    ...(isOutside && { limit: 'waiting' }),
+    ...(isAdmitted(entry) && { limit: 'admitted' }),
   };
   return entry.version === undefined ? view : { ...view, version: entry.version.text };
 }

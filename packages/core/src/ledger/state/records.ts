@@ -7,6 +7,7 @@ import type { SortedList } from '../collections/sorted-list.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
 import type { HolderIdentity } from './holder-identity.ts';
 import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units } from './pool-terms.ts';
+import type { PoolWaiters } from './pool-waiters.ts';
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { SeatNames } from './seat-names.ts';
 import type { Consumption, DeniedCheckout, EndedSession, LapsedBorrow, Meter } from './standalone-records.ts';
@@ -33,6 +34,10 @@ export interface Queue {
   readonly name: string;
   /** The waiting checkouts, ordered by priority and then by arrival. */
   readonly checkouts: SortedList<QueuedCheckout>;
+  /** The number of `checkouts` that have waited for a limit. */
+  admitted: number;
+  /** The checkouts that wait for a limit before they join `checkouts`, ordered by arrival. */
+  readonly outside: SortedList<QueuedCheckout>;
   /** All pools that can serve its features. */
   readonly pools: Pool[];
   /** A pool expired or shrank, so there may be checkouts that nothing can serve any more. */
@@ -131,7 +136,7 @@ export interface Pool extends RecordBase {
   /** The number of queued checkouts that the pool could serve. */
   waiting: number;
   /** The `waiting` checkouts of one feature that later requests must not overtake in this pool. */
-  readonly awaitedBy: Set<QueuedCheckout>;
+  readonly awaitedBy: PoolWaiters<QueuedCheckout>;
   /** The `waiting` parts of bookings of several features that keep seats of this pool, each with their number. */
   readonly jointWaiting: Map<QueuedCheckout, number>;
 }
@@ -381,7 +386,7 @@ export interface Grant extends RecordBase {
   endingNote?: string | undefined;
 }
 
-/** A checkout that waits for seats. */
+/** A checkout that waits for seats, or for a `max` rule to allow it. */
 export interface QueuedCheckout extends RecordBase {
   readonly kind: typeof kinds.queued;
   readonly session: Session;
@@ -410,6 +415,13 @@ export interface QueuedCheckout extends RecordBase {
   readonly keepsFromMs: number;
   /** The public key of the personal key with which the checkout was made. */
   personalKey: string | undefined;
+  /**
+   * Set while the checkout waits for a limit, outside the queue: the position, among the limits that apply to it, of the
+   * one at which it stands. See `LimitWaiters`.
+   */
+  readonly limitAt: number | undefined;
+  /** Its order in the queue: its serial or, if it has waited for a limit, a serial from the time of its admission. */
+  readonly turn: number;
   // Derived.
   /** When that key expires, with the serial of this entry. */
   keyExpiry: KnownEnd | undefined;
@@ -477,7 +489,12 @@ export function seatsAsked({ count, covered }: Pick<Grant, 'count' | 'covered'>)
   return covered === undefined ? count : Math.floor(count / covered.price);
 }
 
-/** The order of a queue: priority, then arrival. Negative: `a` comes first. */
+/** The order of a queue: priority, then arrival in the queue. Negative: `a` comes first. */
 export function compareQueued(a: QueuedCheckout, b: QueuedCheckout): number {
-  return b.priority - a.priority || a.serial - b.serial;
+  return b.priority - a.priority || a.turn - b.turn;
+}
+
+/** Whether the entry is in the queue after a wait for a limit. */
+export function isAdmitted({ turn, serial }: QueuedCheckout): boolean {
+  return turn !== serial;
 }

@@ -7,6 +7,7 @@ import { refreshAwaitedPools } from '../checkout/awaited-pools.ts';
 import { awaitSeats } from '../checkout/queue.ts';
 import { SortedList } from '../collections/sorted-list.ts';
 import type { LedgerSettings } from '../commands/commands.ts';
+import { refreshLimitWaiters } from '../limit-waits/demands.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import { dropUnusedHolder } from '../pools/holders.ts';
 import { dropUnusedFeature, dropUnusedPool, featureOf, newPool, nothingCovered } from '../pools/pools.ts';
@@ -50,6 +51,7 @@ export function fitPools(state: LedgerState, license: License, settings: LedgerS
   findSources(state);
   formQueues(state);
   reindexQueues(state);
+  refreshLimitWaiters(state);
   for (const feature of state.features.values()) dropUnusedFeature(state, feature);
   recountPools(state);
 }

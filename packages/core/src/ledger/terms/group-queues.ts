@@ -1,4 +1,4 @@
-import { newQueue } from '../pools/pools.ts';
+import { entriesOf, fileEntry, newQueue } from '../pools/pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { compareQueued, type Queue } from '../state/records.ts';
 
@@ -8,7 +8,7 @@ import { compareQueued, type Queue } from '../state/records.ts';
  * checkouts.
  */
 export function formQueues(state: LedgerState): void {
-  const waiting = [...state.queued].flatMap(({ checkouts }) => [...checkouts]).sort(compareQueued);
+  const waiting = [...state.queued].flatMap((queue) => [...entriesOf(queue)]).sort(compareQueued);
   const firstOf = firstNames(state);
   const queues = new Map<string, Queue>();
   for (const feature of state.features.values()) {
@@ -19,10 +19,7 @@ export function formQueues(state: LedgerState): void {
   }
   for (const pool of state.licensed) state.features.get(pool.featureName)!.queue.pools.push(pool);
   state.queued.clear();
-  for (const entry of waiting) {
-    entry.feature.queue.checkouts.add(entry);
-    state.queued.add(entry.feature.queue);
-  }
+  for (const entry of waiting) fileEntry(state, entry);
 }
 
 /**

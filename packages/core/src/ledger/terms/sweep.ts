@@ -1,13 +1,14 @@
 import { partsOf } from '../bookings/joint-bookings.ts';
 import { endGrant, makeEnding } from '../checkout/grants.ts';
 import { leaveQueue } from '../checkout/queue.ts';
+import type { Denial } from '../contract/denial.ts';
 import { denyHopeless } from '../denials/hopeless-denials.ts';
-import { denyStranded } from '../denials/queue-denials.ts';
+import { denyStranded, denyTooLow } from '../denials/queue-denials.ts';
 import { isExcluded, sourcesFor } from '../policy/access.ts';
 import { claimOn } from '../pools/claims.ts';
 import { endLinger } from '../pools/lingering.ts';
 import { isNamed, seatOf } from '../pools/named-users.ts';
-import { dropUnusedPool } from '../pools/pools.ts';
+import { dropUnusedPool, entriesOf } from '../pools/pools.ts';
 import { isUnlicensed } from '../pools/source-order.ts';
 import { isSpared } from '../pools/spared-pools.ts';
 import { identityOf } from '../state/holder-identity.ts';
@@ -36,7 +37,7 @@ export function isSweepLeft(state: LedgerState): boolean {
     if (pool.lingers > 0 && (pool.isRemoved || pool.isOver)) return true;
     if (pool.isOver && pool.firstGrant !== undefined) return true;
   }
-  return [...state.queued].some(({ checkouts }) => [...checkouts].some((entry) => isStranded(state, entry)));
+  return [...state.queued].some((queue) => [...entriesOf(queue)].some((entry) => isStranded(state, entry)));
 }
 
 /** Ends the lingering seats of a pool at once, since no client holds them. Returns the remaining budget. */
@@ -73,14 +74,14 @@ function nextActive(pool: Pool) {
 
 function sweepQueue(state: LedgerState, queue: Queue, budget: number): number {
   if (!queue.mayHaveStranded) return budget;
-  const stranded = [...queue.checkouts].filter((entry) => isStranded(state, entry));
+  const stranded = [...entriesOf(queue)].filter((entry) => isStranded(state, entry));
   queue.mayHaveStranded = stranded.length > budget;
   for (const found of stranded.slice(0, budget)) {
     // The parts of a booking end together, with the denial of the first one that is stranded.
     const parts = partsOf(found);
     const entry = parts.find((part) => !isServable(state, part));
     if (entry === undefined) {
-      if (parts.length > 0) leaveQueue(state, found, { why: 'removed', denial: denyHopeless(state, parts)! });
+      if (parts.length > 0) leaveQueue(state, found, { why: 'removed', denial: denyInVain(state, parts)! });
       continue;
     }
     const { sources } = entry.feature;
@@ -101,7 +102,11 @@ function byName(state: LedgerState): readonly Queue[] {
 function isStranded(state: LedgerState, entry: QueuedCheckout): boolean {
   const parts = partsOf(entry);
   if (parts.some(({ feature }) => feature.sources.some(({ pool }) => isSpared(state, pool)))) return false;
-  return !isServable(state, entry) || denyHopeless(state, parts) !== undefined;
+  return !isServable(state, entry) || denyInVain(state, parts) !== undefined;
+}
+
+function denyInVain(state: LedgerState, parts: readonly QueuedCheckout[]): Denial | undefined {
+  return denyHopeless(state, parts) ?? (parts[0]?.limitAt === undefined ? undefined : denyTooLow(state, parts));
 }
 
 /** Whether a queued checkout could ever be served under the current license and license time. */

@@ -125,7 +125,7 @@ export class SeatAssigner {
   /** Whether a new checkout may overtake the queue of the feature, because no queued checkout can be served now. */
   mayPass(feature: string): boolean {
     const { ledger } = this.#parts;
-    if (this.#isHeadAwaited || ledger.summary().queued === 0 || this.#planner.hasWaiters(feature)) return false;
+    if (this.#isHeadAwaited || ledger.summary().queued === 0 || !this.#planner.isAbandoned(feature)) return false;
     // Features that share pools have one queue.
     const name = ledger.queueNameOf(feature);
     for (const other of this.#entering.keys()) if (ledger.queueNameOf(other) === name) return false;

@@ -1,6 +1,8 @@
-import type { Ledger, LedgerEvent } from '@lic/core';
-import { KeyedCounter } from '@lic/overload';
+import type { Ledger, LedgerEvent, QueueView } from '@lic/core';
+import { KeyedCounter, limits } from '@lic/overload';
 import { clientLimit, type LimitedOptions } from '../../edge/client-limits.ts';
+
+type CountedEntry = Pick<QueueView, 'id' | 'session' | 'feature' | 'limit'>;
 
 /**
  * Enforces the quotas of each address in one term: its sessions and its queue entries. Sessions from before the term
@@ -13,6 +15,10 @@ export class AddressShares {
   readonly #sessions = new KeyedCounter();
   /** The number of queued checkouts for each pair of an address and a queue. */
   readonly #waiting = new KeyedCounter();
+  /** The same for checkouts that wait or have waited for a limit, which have a quota of their own. */
+  readonly #limitWaiters = new KeyedCounter();
+  /** The ids of the entries that `#limitWaiters` counts. */
+  readonly #limitEntries = new Set<string>();
 
   /** The limits are read each time, since they may change while the server runs. */
   constructor(ledger: Pick<Ledger, 'queueOf' | 'queueNameOf'>, options: LimitedOptions) {
@@ -27,7 +33,11 @@ export class AddressShares {
 
   /** Whether the clients at the address may queue one more checkout of the feature. */
   mayWait(address: string, feature: string): boolean {
-    return this.#waiting.get(this.#queueKey(address, feature)) < clientLimit(this.#options, 'waitingPerAddress');
+    const key = this.#queueKey(address, feature);
+    return (
+      this.#waiting.get(key) < clientLimit(this.#options, 'waitingPerAddress') &&
+      this.#limitWaiters.get(key) < limits.quotas.limitWaitersPerAddress
+    );
   }
 
   /** Whether the session has been bound to a connection in this term. */
@@ -47,13 +57,14 @@ export class AddressShares {
   applied(event: LedgerEvent): void {
     switch (event.kind) {
       case 'queued':
-        this.#countEntry(event.entry.session, event.entry.feature, 1);
+        this.#countEntry(event.entry, 1);
         break;
       case 'unqueued':
-        this.#countEntry(event.entry.session, event.entry.feature, -1);
+        this.#countEntry(event.entry, -1);
         break;
       case 'granted':
-        if (event.fromQueue) this.#countEntry(event.grant.session, event.grant.feature, -1);
+        if (event.fromQueue)
+          this.#countEntry({ session: event.grant.session, feature: event.grant.feature, id: event.place ?? '' }, -1);
         break;
       case 'sessionEnded': {
         const address = this.#addresses.get(event.session);
@@ -68,13 +79,16 @@ export class AddressShares {
 
   #count(session: string, address: string, change: 1 | -1): void {
     this.#sessions.add(address, change);
-    for (const { feature } of this.#ledger.queueOf(session))
-      this.#waiting.add(this.#queueKey(address, feature), change);
+    for (const entry of this.#ledger.queueOf(session)) this.#countEntry(entry, change);
   }
 
-  #countEntry(session: string, feature: string, change: 1 | -1): void {
+  #countEntry({ id, session, feature, limit }: CountedEntry, change: 1 | -1): void {
     const address = this.#addresses.get(session);
-    if (address !== undefined) this.#waiting.add(this.#queueKey(address, feature), change);
+    if (address === undefined) return;
+    if (change === 1 && limit !== undefined) this.#limitEntries.add(id);
+    const counter = this.#limitEntries.has(id) ? this.#limitWaiters : this.#waiting;
+    counter.add(this.#queueKey(address, feature), change);
+    if (change === -1) this.#limitEntries.delete(id);
   }
 
   /** Features that share pools have one queue. */

@@ -21,12 +21,13 @@ export class ModelBookings extends ModelNames {
   }
 
   /** The first draw that the policy allows. The drawn seats count for the checkout, and not for the booking. */
-  protected allowedDraw(ask: Ask) {
+  protected allowedDraw(ask: Ask, pools = this.usable(ask)) {
     if (this.barredBy(ask) !== null) return undefined;
     return this.draws(ask).find(({ pool, count, drawsFrom }) => {
+      if (!pools.some(({ key }) => key === pool.key)) return false;
       const seats = this.needed(pool, { ...ask, count });
       drawsFrom.count -= seats;
-      const line = this.exceeded(pool, { ...ask, count });
+      const line = this.exceeded(pool, { ...ask, count, isDraw: true });
       drawsFrom.count += seats;
       return line === undefined;
     });

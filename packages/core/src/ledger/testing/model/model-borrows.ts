@@ -272,7 +272,10 @@ export class ModelBorrows extends ModelCheckouts {
     const floating = open.filter((pool) => !isNamed(pool));
     const shared = floating.find((pool) => ownIn(pool).needed === 0);
     if (shared !== undefined) return shared;
-    const unawaited = floating.filter((pool) => ask.pastQueue === true || this.rivals(pool).length === 0);
+    const unawaited = floating.filter(
+      (pool) =>
+        ask.pastQueue === true || this.rivals(pool).length === 0 || this.leavesEnough(pool, ask, ownIn(pool).needed),
+    );
     const free = unawaited.filter((pool) => ownIn(pool).needed <= this.#free(pool));
     const found = free.find((pool) => ownIn(pool).needed <= this.unreserved(pool, ask));
     if (found !== undefined) return found;

@@ -1,10 +1,10 @@
 import type { CheckoutCommand, CheckoutItem, LedgerSettings } from '../../commands/commands.ts';
-import { frozenWaitVersion, usableSeatsVersion } from '../../contract/ledger-versions.ts';
+import { frozenWaitVersion, limitWaitsVersion, usableSeatsVersion } from '../../contract/ledger-versions.ts';
 import { ledgerLimits } from '../../contract/limits.ts';
 import { ModelGrants, type Part } from './model-grants.ts';
 import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
-import type { Client, Held } from './model-records.ts';
+import type { Client, Held, Joint, Waiting } from './model-records.ts';
 import { keyOf, type ModelDenial, type ModelGrant, type ModelReply, refused } from './model-replies.ts';
 import { coveredBy, holdOf, isNamed, leaseOf, type ModelSource, poolsOf } from './model-terms.ts';
 
@@ -49,7 +49,9 @@ export class ModelCheckouts extends ModelGrants {
       const together = isHopeless ? this.denyHopeless([...served, ask]) : undefined;
       // All or nothing: the seats taken for the earlier items are given back.
       Object.assign(this, before);
-      const why = 'code' in found ? (together ?? found) : this.#enqueue(asks, command);
+      const first = 'code' in found ? (together ?? found) : this.#enqueue(asks, command);
+      const mayWait = first?.code === 'MAX_REACHED' && waitMs > 0 && this.ledgerVersion >= limitWaitsVersion;
+      const why = mayWait ? this.#waitForLimit(asks, command, first) : first;
       return why === undefined ? this.became(client, seq) : denied(why);
     }
     for (const grant of replaced) this.remember(grant, 'superseded', true);
@@ -58,9 +60,7 @@ export class ModelCheckouts extends ModelGrants {
 
   /** Queues all features of a checkout, or none if one of them is denied. */
   #enqueue(asks: readonly Ask[], command: CheckoutCommand): ModelDenial | undefined {
-    const { waitMs = 0, credential } = command;
-    const keepsFromMs = this.timeMs + Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(waitMs / 2));
-    const joint = asks.length > 1 ? { features: asks.map(({ feature }) => feature), keepsFromMs } : undefined;
+    const joint = this.#jointOf(asks, command);
     const before = this.waiting;
     for (const [at, ask] of asks.entries()) {
       const found = this.#decide(ask, command, true);
@@ -68,17 +68,7 @@ export class ModelCheckouts extends ModelGrants {
         this.waiting = before;
         return 'code' in found ? found : undefined;
       }
-      const leaseMs = leaseOf(this.fitting(ask)[0]!, this.settings);
-      const seq = command.seq + at;
-      const times = {
-        ...this.calendar.deadline(this.timeMs + Math.ceil(waitMs)),
-        leaseMs,
-        holdMs: holdOf(leaseMs, this.settings),
-      };
-      this.waiting = [
-        ...this.waiting,
-        { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, credential, ...times },
-      ];
+      this.waiting = [...this.waiting, this.#entryOf({ ...found.wanted, joint }, command, at)];
       const together = this.denyHopeless(this.waiting.slice(before.length));
       if (together !== undefined) {
         this.waiting = before;
@@ -86,6 +76,39 @@ export class ModelCheckouts extends ModelGrants {
       }
     }
     return undefined;
+  }
+
+  /** Lets all features of a checkout wait for their limits, unless they would wait in vain. */
+  #waitForLimit(asks: readonly Ask[], command: CheckoutCommand, reached: ModelDenial): ModelDenial | undefined {
+    for (const ask of asks.length > 1 ? asks : []) {
+      const found = this.#decide(ask, command, true);
+      if ('code' in found && found.code !== 'MAX_REACHED') return found;
+    }
+    if (!asks.every((ask) => this.isServable(ask))) return reached;
+    const inVain = this.denyHopeless(asks) ?? this.denyTooLow(asks);
+    if (inVain !== undefined) return inVain;
+    const joint = this.#jointOf(asks, command);
+    this.outside = [...this.outside, ...asks.map((ask, at) => this.#entryOf({ ...ask, joint }, command, at))];
+    return undefined;
+  }
+
+  /** The denial of requests that exceed a limit by themselves. */
+  protected denyTooLow(asks: readonly Ask[]): ModelDenial | undefined {
+    const limit = this.limitsOf(asks).find(({ rule, seats }) => seats > rule.count!);
+    return limit && denial('MAX_REACHED', [...limit.prices.keys()][0]!, { rule: `policy line ${limit.rule.line}` });
+  }
+
+  #jointOf(asks: readonly Ask[], { waitMs = 0 }: CheckoutCommand): Joint | undefined {
+    const keepsFromMs = this.timeMs + Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(waitMs / 2));
+    return asks.length > 1 ? { features: asks.map(({ feature }) => feature), keepsFromMs } : undefined;
+  }
+
+  #entryOf(ask: Ask, { seq: firstSeq, waitMs = 0, credential }: CheckoutCommand, at: number): Waiting {
+    const leaseMs = leaseOf(this.fitting(ask)[0]!, this.settings);
+    const seq = firstSeq + at;
+    const deadline = this.calendar.deadline(this.timeMs + Math.ceil(waitMs));
+    const holdMs = holdOf(leaseMs, this.settings);
+    return { ...ask, key: keyOf(ask.session, seq), seq, credential, ...deadline, leaseMs, holdMs };
   }
 
   /** Decides one feature: the seats to take, the request to queue, or the denial. */
@@ -111,7 +134,11 @@ export class ModelCheckouts extends ModelGrants {
     const drawn = ask.book === true ? undefined : this.allowedDraw(wanted);
     if (drawn !== undefined) return { part: drawn };
     const open = usable.filter(
-      (pool) => pastQueue === true || this.rivals(pool).length === 0 || this.#isOwnReserved(pool, wanted),
+      (pool) =>
+        pastQueue === true ||
+        this.rivals(pool).length === 0 ||
+        this.#isOwnReserved(pool, wanted) ||
+        this.leavesEnough(pool, wanted, wanted.count * pool.price),
     );
     const own = this.ownSeat(usable, wanted);
     const found = own?.count === wanted.count ? own : this.#floatingPart(open, wanted, usable);
@@ -205,9 +232,9 @@ export class ModelCheckouts extends ModelGrants {
       return grant.ending === null
         ? { kind: 'granted', epoch, grant: this.view(grant) }
         : refused('ENDED', grant.ending.reason);
-    const entry = this.waiting.find((one) => one.key === key);
+    const entry = this.entries().find((one) => one.key === key);
     if (entry !== undefined) {
-      const queue = this.queueFor(entry.feature);
+      const queue = this.entriesFor(entry.feature);
       return { kind: 'queued', epoch, key, position: queue.indexOf(entry) + 1, untilMs: entry.untilMs };
     }
     const past = client.past.get(seq);

@@ -65,7 +65,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return { kind: 'checkin', ...requestOf(step, whereabouts), grant };
     }
     case 'cancel': {
-      const own = model.waiting.filter((entry) => entry.session === session);
+      const own = model.entries().filter((entry) => entry.session === session);
       return { kind: 'cancel', ...requestOf(step, whereabouts), checkoutSeq: own[0]?.seq ?? 1 + (step.pick % 4) };
     }
     case 'acknowledge':
@@ -90,7 +90,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       };
     }
     case 'assign': {
-      const { waiting } = model;
+      const waiting = model.entries();
       const entry = waiting[step.pick % (waiting.length || 1)];
       return {
         kind: 'assign',

@@ -154,20 +154,17 @@ export class ModelGrants extends ModelBookings {
     this.drop(client);
   }
 
-  /** The entries that are served or end together with this one. */
-  protected partsOf(entry: Waiting): readonly Waiting[] {
-    return this.waiting.filter((one) => one === entry || (entry.joint !== undefined && one.joint === entry.joint));
-  }
-
   protected leave(entry: Waiting, past: Past): void {
     const parts = this.partsOf(entry);
     this.waiting = this.waiting.filter((one) => !parts.includes(one));
+    this.outside = this.outside.filter((one) => !parts.includes(one));
     for (const { seq } of parts) this.clients.get(entry.session)!.past.set(seq, past);
   }
 
   protected endClient(client: Client, reason: EndReason): void {
     for (const grant of this.heldBy(client)) this.#free(grant, grant.ending?.reason ?? reason);
     this.waiting = this.waiting.filter(({ session }) => session !== client.id);
+    this.outside = this.outside.filter(({ session }) => session !== client.id);
     this.clients.delete(client.id);
     this.past.set(client.id, { reason, ...this.calendar.deadline(this.timeMs + this.longestHoldMs()) });
   }
@@ -182,7 +179,7 @@ export class ModelGrants extends ModelBookings {
   }
 
   protected waitingOf(client: Client): Waiting[] {
-    return this.waiting.filter(({ session }) => session === client.id);
+    return this.entries().filter(({ session }) => session === client.id);
   }
 
   protected named(keys: readonly string[]): Held[] {

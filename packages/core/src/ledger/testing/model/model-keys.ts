@@ -102,7 +102,7 @@ export class ModelKeys extends ModelMeters {
 
   /** Denies the queue entries whose key has ended. `assumed` is the credential of the entries that have none. */
   protected denyWaiting(assumed?: string): void {
-    for (const entry of this.waiting) {
+    for (const entry of this.entries()) {
       const code = this.keyProblem(this.clients.get(entry.session)!.user, entry.credential ?? assumed);
       const { untilMs = 0 } = this.keyBy(entry.credential) ?? {};
       // Time alone ends no wait by a provisional step.

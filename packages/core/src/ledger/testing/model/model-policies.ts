@@ -113,3 +113,16 @@ const contestedRuleArbitrary = fc.record({
 
 /** Many rules for a few features, whose subjects change during a session: directory groups and addresses. */
 export const directoryPolicyArbitrary = inAnySpelling(policiesOf(contestedRuleArbitrary, 5).map(withDirectory));
+
+const tightRuleArbitrary = fc.record({
+  feature: fc.constantFrom('a', 'b', 't', '*', '*', '*'),
+  said: fc
+    .tuple(whomArbitrary, fc.constantFrom(1, 2, 2, 3))
+    .map(([whom, count]): Said => ({ kind: 'max', ...whom, count })),
+});
+
+/** Mostly `max` rules, several of which apply to one checkout. */
+export const tightPolicyArbitrary = policiesOf(
+  fc.oneof({ weight: 5, arbitrary: tightRuleArbitrary }, { weight: 1, arbitrary: ruleArbitrary }),
+  4,
+).chain((policy) => fc.constantFrom(policy, policy, withDirectory(policy)));

@@ -15,6 +15,8 @@ export type Ask = CheckoutItem & {
   readonly booking?: string | undefined;
   readonly book?: boolean | undefined;
   readonly joint?: Joint | undefined;
+  /** A draw from a booking may pass the checkouts that wait for a limit. */
+  readonly isDraw?: boolean;
 };
 
 const ipAddress = /^(\d+(\.\d+){3}|[\da-f]*(:[\da-f]*){2,7})$/;
@@ -29,6 +31,8 @@ export class ModelPolicy {
   held: Held[] = [];
   /** Keyed by arrival. */
   waiting: Waiting[] = [];
+  /** The checkouts that wait for a limit, by arrival. */
+  outside: Waiting[] = [];
   borrowed: Borrowed[] = [];
   lingering: Lingering[] = [];
   readonly clients = new Map<string, Client>();
@@ -128,10 +132,12 @@ export class ModelPolicy {
   }
 
   /** How many more seats each `max` rule allows the asker. */
-  protected lets(ask: Ask): readonly { readonly line: number; readonly left: number }[] {
+  protected lets(ask: Ask): readonly { key: string; rule: PolicyRule; line: number; left: number }[] {
     const asker = this.askerOf(ask);
     return this.rulesFor('max', ask.feature, asker)
       .map((rule) => ({
+        key: `${ask.feature} ${this.policy!.rules.indexOf(rule)} ${this.#subject(rule, asker)}`,
+        rule,
         line: rule.line,
         left: rule.count! - this.#has(rule, ask.feature, this.#subject(rule, asker)),
       }))
@@ -154,10 +160,20 @@ export class ModelPolicy {
 
   /** The line of the first `max` rule that the request would exceed. `share` is the share that it would join. */
   protected beyond(ask: Ask, share: Share | null): number | undefined {
-    return this.lets(ask).find(({ line, left }) => {
+    return this.lets(ask).find(({ key, line, left }) => {
       const more = ask.count - this.#partInShare(line, ask, share);
-      return more > 0 && more > left;
+      return more > 0 && (more > left || (ask.isDraw !== true && this.isLimitAwaited(key)));
     })?.line;
+  }
+
+  /** Whether a waiter stands at the limit with this key. */
+  protected isLimitAwaited(_key: string): boolean {
+    return false;
+  }
+
+  /** All waiting checkouts, in the queue or outside it, by arrival. */
+  entries(): readonly Waiting[] {
+    return [...this.waiting, ...this.outside].sort((a, b) => a.serial - b.serial);
   }
 
   /** Seats of the share that count for the asker by this rule already. */

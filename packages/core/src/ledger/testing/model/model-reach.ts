@@ -1,9 +1,9 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
 import type { PolicyRule } from '../../../policy/document.ts';
 import { usableSeatsVersion } from '../../contract/ledger-versions.ts';
+import { ModelLimitWaits } from './model-limit-waits.ts';
 import type { Ask } from './model-policy.ts';
 import type { Waiting } from './model-records.ts';
-import { ModelSources } from './model-sources.ts';
 import {
   inForce,
   isMetered,
@@ -29,7 +29,7 @@ interface Shortfall {
 }
 
 /** What a request could get if every seat were free, and which pools a queue entry therefore blocks. */
-export abstract class ModelReach extends ModelSources {
+export abstract class ModelReach extends ModelLimitWaits {
   protected abstract isSharing(pool: ModelPool, ask: Ask): boolean;
 
   /** Whether the asker owns one of the pool's named seats. */

@@ -137,6 +137,9 @@ export interface Waiting {
   readonly book?: boolean | undefined;
   /** For a booking of several features: the same object in all their entries. */
   readonly joint?: Joint | undefined;
+  /** While it waits for a limit: the position of the one at which it stands. */
+  limitAt?: number;
+  readonly isAdmitted?: boolean;
   credential?: string | undefined;
   untilMs: number;
   /** See `ModelCalendar.deadline`. */

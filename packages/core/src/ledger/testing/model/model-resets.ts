@@ -11,9 +11,9 @@ export class ModelResets extends ModelMoves {
   protected followReset(plan: ResetPlan): void {
     for (const one of this.held) one.sinceMs = plan.past(one.sinceMs);
     for (const one of this.lingering) one.sinceMs = plan.past(one.sinceMs);
-    for (const one of [...this.lingering, ...this.waiting, ...this.past.values()])
+    for (const one of [...this.lingering, ...this.entries(), ...this.past.values()])
       one.untilMs = plan.deadline(one.untilMs, one.serial);
-    for (const [joint, serial] of new Map(this.waiting.map((one) => [one.joint, one.serial])))
+    for (const [joint, serial] of new Map(this.entries().map((one) => [one.joint, one.serial])))
       if (joint !== undefined) joint.keepsFromMs = plan.deadline(joint.keepsFromMs, serial);
     for (const one of [...this.borrowed, ...this.lapsed]) this.#correctBorrow(one, plan);
     for (const name of this.names)

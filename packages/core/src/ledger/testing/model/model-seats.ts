@@ -2,7 +2,7 @@ import { orderedReservationsVersion, usableSeatsVersion } from '../../contract/l
 import { ledgerLimits } from '../../contract/limits.ts';
 import type { Ask } from './model-policy.ts';
 import { ModelReach } from './model-reach.ts';
-import type { Share } from './model-records.ts';
+import type { Share, Waiting } from './model-records.ts';
 import { personOf } from './model-subjects.ts';
 import {
   countOf,
@@ -191,6 +191,15 @@ export class ModelSeats extends ModelReach {
     if (this.ledgerVersion < usableSeatsVersion) return Math.min(unkept, this.#unreservedOf(pool.name, ask));
     const reserved = sum(this.keptFrom(pool, ask).map(({ seats }) => seats));
     return Math.min(unkept, reserved === 0 ? Number.POSITIVE_INFINITY : free - reserved);
+  }
+
+  /** Whether only entries that have waited for a limit wait for the pool, and the seats suffice for them as well. */
+  protected leavesEnough(pool: ModelPool, ask: Ask, seats: number): boolean {
+    const priceOf = (entry: Waiting) => this.awaited(entry).find(({ key }) => key === pool.key)?.price ?? 0;
+    const waiting = this.waiting.filter((entry) => !entry.joint && priceOf(entry) > 0);
+    const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+    const needed = seats + sum(waiting.map((entry) => entry.count * priceOf(entry)));
+    return waiting.every(({ isAdmitted }) => isAdmitted) && needed <= Math.min(free, this.unreserved(pool, ask));
   }
 
   /** The free seats of the pool that are reserved for the request. */

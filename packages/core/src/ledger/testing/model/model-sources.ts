@@ -157,6 +157,12 @@ export class ModelSources extends ModelPolicy {
     return this.queue().filter((entry) => names.includes(entry.feature));
   }
 
+  /** A feature's queue, and then the checkouts that wait for a limit before they join it. */
+  entriesFor(feature: string): readonly Waiting[] {
+    const names = this.featuresOfQueue(feature);
+    return [...this.queueFor(feature), ...this.outside.filter((entry) => names.includes(entry.feature))];
+  }
+
   /** The features that share a queue with this one, and itself. */
   protected featuresOfQueue(feature: string): readonly string[] {
     const groups = poolsOf(this.features).map((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import type { PolicyDocument } from '../../../policy/document.ts';
 import type { CheckoutCommand } from '../../commands/commands.ts';
 import { adminRoles } from '../../contract/admin-roles.ts';
-import { directoryPolicyArbitrary, policyArbitrary } from './model-policies.ts';
+import { directoryPolicyArbitrary, policyArbitrary, tightPolicyArbitrary } from './model-policies.ts';
 
 /** The clients. */
 export const names = ['p', 'q', 'r'];
@@ -200,6 +200,18 @@ export interface Step extends Omit<UsualStep, 'kind'> {
   /** Requests have a credential. */
   readonly isHosted?: boolean;
 }
+
+const limitedFeature = fc.constantFrom('a', 'a', 'b', 'b', 'g', 'h', 'l', 'v', 'w');
+const contending = fc.constantFrom('checkout', 'checkout', 'checkout', 'checkin', 'assign');
+/** Many checkouts wait for `max` rules. */
+export const limitStepArbitrary = fc
+  .oneof(
+    { weight: 12, arbitrary: stepLike(limitedFeature, { ...usual, kind: contending }) },
+    { weight: 4, arbitrary: stepOf(limitedFeature) },
+    { weight: 1, arbitrary: stepsOfKind('snapshot' as const, 'members' as const, 'cancel' as const) },
+    { weight: 1, arbitrary: stepLike(limitedFeature, { ...drawnPolicy, policy: tightPolicyArbitrary }) },
+  )
+  .map((step): Step => (step.pick % 5 === 0 ? step : { ...step, version: undefined, waitMs: 60_000, isProper: true }));
 
 /** Steps of all kinds, among many steps and resets of license time. */
 export const timeStepArbitrary = fc.oneof(

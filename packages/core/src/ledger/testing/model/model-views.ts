@@ -18,7 +18,7 @@ export function viewsOfModel(model: ReferenceModel) {
     ],
     named: model.viewNames(),
     ending: model.held.filter(({ ending }) => ending !== null).map(({ key }) => key),
-    queues: featuresOf(model).map((name) => model.queueFor(name).map(({ key }) => key)),
+    queues: featuresOf(model).map((name) => model.entriesFor(name).map(({ key }) => key)),
     sessions: [...model.clients.keys()].sort(),
     inUse: poolsOf(model.features).map((pool) => (isMetered(pool) ? model.usedOf(pool) : model.inUse(pool.key))),
     reserved: reservedFeatures(model).map((name) => sum(model.sharesOfOthers(name).map(({ seats }) => seats))),
@@ -59,5 +59,5 @@ function reservedFeatures({ policy }: ReferenceModel): readonly string[] {
 /** All features that can have a queue. */
 function featuresOf(model: ReferenceModel): readonly string[] {
   const names = poolsOf(model.features).flatMap((pool) => [pool.name, ...coveredBy(pool).map(({ name }) => name)]);
-  return [...new Set([...names, ...model.waiting.map(({ feature }) => feature)])];
+  return [...new Set([...names, ...model.entries().map(({ feature }) => feature)])];
 }

@@ -49,8 +49,25 @@ export class ReferenceModel extends ModelSpellings {
     if (isOfSettings && this.ledgerVersion < changedSettingsVersion) return rejected('BAD_COMMAND');
     const reply = this.#run(command);
     this.trim();
-    if ((this.isOpen || this.wait !== null) && !this.isYielding) this.#serveOffers();
+    const mayServe = (this.isOpen || this.wait !== null) && !this.isYielding;
+    do if (mayServe) this.#serveOffers();
+    while ((mayServe && this.#drawForWaiter()) || this.admitWaiters());
     return reply;
+  }
+
+  /** The first checkout under a key that waits for a limit may draw from a booking that has unused seats. */
+  #drawForWaiter(): boolean {
+    const waiters = this.outside.filter(({ booking, book }) => booking !== undefined && book !== true);
+    for (const entry of waiters.filter((one) => waiters.find(({ booking }) => booking === one.booking) === one)) {
+      const bookings = this.held.filter((one) => one.booked !== undefined && one.booking === entry.booking);
+      const hasSeats = bookings.some(({ count, ending }) => count > 0 && ending === null);
+      const part = hasSeats ? this.allowedDraw(entry, this.open(entry)) : undefined;
+      if (part === undefined) continue;
+      this.outside = this.outside.filter((one) => one !== entry);
+      this.serve(entry, part);
+      return true;
+    }
+    return false;
   }
 
   /** A queued checkout that needs no free seat is granted at once. Others may share seats that one of them draws. */
@@ -89,6 +106,7 @@ export class ReferenceModel extends ModelSpellings {
     this.#passTime();
     this.trim();
     this.#forgetSessions();
+    this.admitWaiters();
     switch (command.kind) {
       case 'checkout':
       case 'cancel':
@@ -101,8 +119,9 @@ export class ReferenceModel extends ModelSpellings {
       case 'resume':
         return this.resume(command);
       case 'assign': {
-        const entry = this.waiting.find(({ key }) => key === command.entry);
+        const entry = this.entries().find(({ key }) => key === command.entry);
         if (entry === undefined) return rejected('UNKNOWN_ENTRY');
+        if (this.outside.includes(entry)) return rejected('NO_SEATS');
         const client = this.clients.get(entry.session)!;
         if (this.closed(entry) !== null) return rejected('NOT_OPEN_YET');
         if (client.epoch !== command.epoch) return rejected('SUPERSEDED');
@@ -195,7 +214,7 @@ export class ReferenceModel extends ModelSpellings {
         this.beginWait(command.isHosted === true ? this.baseHoldMs() : 0);
         this.recoveredAtMs = this.timeMs;
         this.administrators.signOutAll();
-        if (command.isHosted !== true) for (const entry of this.waiting) entry.credential = undefined;
+        if (command.isHosted !== true) for (const entry of this.entries()) entry.credential = undefined;
         return { kind: 'ok' };
       case 'extendLeases':
         this.leaseExtensionMs = command.byMs;
@@ -289,10 +308,9 @@ export class ReferenceModel extends ModelSpellings {
       this.endBorrow(over);
     }
     this.denyWaiting();
-    for (const entry of [...this.waiting].sort((a, b) => steps.dueMs(a) - steps.dueMs(b))) {
-      if (!this.calendar.isDue(entry) || !this.waiting.includes(entry)) continue;
-      const facts = { ...this.seats(entry), queued: this.queueFor(entry.feature).length - 1 };
-      this.leave(entry, { type: 'denied', denial: this.placed(denial('WAIT_OVER', entry, facts)) });
+    for (const entry of [...this.entries()].sort((a, b) => steps.dueMs(a) - steps.dueMs(b))) {
+      if (!this.calendar.isDue(entry) || !this.entries().includes(entry)) continue;
+      this.leave(entry, { type: 'denied', denial: this.#denyWaitOver(entry) });
     }
     for (const pool of poolsOf(this.features)) {
       if (this.isSpared(pool)) continue;
@@ -303,25 +321,38 @@ export class ReferenceModel extends ModelSpellings {
     this.#denyStranded();
   }
 
+  #denyWaitOver(entry: Waiting): ModelDenial {
+    const limits = this.outside.includes(entry) ? this.limitsOf(this.partsOf(entry)) : [];
+    const limit = limits.find(({ seats, left }) => seats > left) ?? limits.find(({ key }) => this.isLimitAwaited(key));
+    if (limit !== undefined) return denial('WAIT_OVER', entry, { rule: `policy line ${limit.rule.line}` });
+    const queued = this.queueFor(entry.feature).filter((one) => one !== entry).length;
+    return this.placed(denial('WAIT_OVER', entry, { ...this.seats(entry), queued }));
+  }
+
+  #denyInVain(entry: Waiting): ModelDenial | undefined {
+    const parts = this.partsOf(entry);
+    return this.denyHopeless(parts) ?? (this.outside.includes(entry) ? this.denyTooLow(parts) : undefined);
+  }
+
   /**
    * Denies the queued checkouts that can no longer be served, queue by queue and each queue from its head. The order
    * matters, because a denial reports the length of the queue at that moment.
    */
   #denyStranded(): void {
     const queueName = ({ feature }: Waiting) => this.featuresOfQueue(feature).toSorted()[0]!;
-    for (const name of new Set(this.waiting.map(queueName).sort()))
-      for (const entry of this.queueFor(name)) {
-        if (!this.waiting.includes(entry) || !this.#isStranded(entry)) continue;
+    for (const name of new Set(this.entries().map(queueName).sort()))
+      for (const entry of this.entriesFor(name)) {
+        if (!this.entries().includes(entry) || !this.#isStranded(entry)) continue;
         const parts = this.partsOf(entry);
         const unservable = parts.map((part) => this.#unservable(part)).find((why) => why !== undefined);
-        this.leave(entry, { type: 'denied', denial: unservable ?? this.denyHopeless(parts)! });
+        this.leave(entry, { type: 'denied', denial: unservable ?? this.#denyInVain(entry)! });
       }
   }
 
   #isStranded(entry: Waiting): boolean {
     const pools = this.partsOf(entry).flatMap(({ feature }) => this.sources(feature));
     if (pools.some((pool) => this.isSpared(pool))) return false;
-    return this.#unservable(entry) !== undefined || this.denyHopeless(this.partsOf(entry)) !== undefined;
+    return this.#unservable(entry) !== undefined || this.#denyInVain(entry) !== undefined;
   }
 
   /** The denial of a queued checkout that the license or the policy no longer allows. */
