@@ -4,7 +4,6 @@ import { bookingsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
-import { waitForLimit } from '../limit-waits/wait-for-limit.ts';
 import { assignSeatOnFirstUse } from '../pools/named-seat-assignment.ts';
 import { remember } from '../sessions/remembered-results.ts';
 import { holderFor } from '../state/holder-identity.ts';
@@ -15,6 +14,7 @@ import { decideCheckout } from './decide-checkout.ts';
 import { takeGrant } from './grants.ts';
 import { decideAll, itemsOf, singlesOf } from './multi-feature-checkout.ts';
 import { dropQueuedCheckout, enqueue } from './queue.ts';
+import { waitForLimit } from './wait-for-limit.ts';
 
 /** Runs a checkout that is not a repeat: decides it, and then takes the seats, queues it, or stores the denial. */
 export function runCheckout(state: LedgerState, session: Session, request: CheckoutCommand): LedgerReply {

@@ -6,7 +6,6 @@ import type { Denial } from '../contract/denial.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { personalKeyIn } from '../denials/key-denials.ts';
-import { awaitLimits } from '../limit-waits/demands.ts';
 import { sourcesFor } from '../policy/access.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import type { Need } from '../pools/claims.ts';
@@ -21,6 +20,7 @@ import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewQueuedCheckout } from '../state/record-views.ts';
 import { type Feature, isAdmitted, type QueuedCheckout, type Session } from '../state/records.ts';
+import { awaitLimits } from './awaited-limits.ts';
 import { awaitPools } from './awaited-pools.ts';
 
 /** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */

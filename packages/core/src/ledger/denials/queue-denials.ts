@@ -1,8 +1,7 @@
 import { viewRule } from '../../policy/document.ts';
-import { partsOf } from '../bookings/joint-bookings.ts';
 import type { Denial } from '../contract/denial.ts';
-import { demandsOf, roomAfter } from '../limit-waits/demands.ts';
 import { evaluatePolicy, sourcesFor } from '../policy/access.ts';
+import { demandsOf, roomAfter } from '../policy/limit-demands.ts';
 import { fittingSources, sourcesInForce } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
@@ -40,13 +39,13 @@ export function denyTooLow(state: LedgerState, parts: readonly QueuedCheckout[])
   return denyMax(demand, { feature: part!.feature.name, count: part!.count }, demand.name);
 }
 
-/** The denial for a queued checkout whose waiting time is over. */
-export function denyWaitOver(state: LedgerState, entry: QueuedCheckout): Denial {
+/** The denial for a queued checkout whose waiting time is over. `parts` are it and the others of its booking. */
+export function denyWaitOver(state: LedgerState, entry: QueuedCheckout, parts: readonly QueuedCheckout[]): Denial {
   const { feature, count } = entry;
   const sources = usableFor(state, entry);
   const request = { feature: feature.name, count };
   if (entry.limitAt !== undefined) {
-    const demands = demandsOf(state, partsOf(entry));
+    const demands = demandsOf(state, parts);
     const demand = demands.find((one) => roomAfter(one) < 0) ?? demands.find((one) => state.limitWaiters.firstAt(one));
     if (demand !== undefined)
       return deny('WAIT_OVER', request, limitText(demand, demand.name), {

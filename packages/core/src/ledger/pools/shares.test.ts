@@ -46,7 +46,8 @@ describe('a shared seat', () => {
     a.take('compare', { shareKey: 'k' });
     const large = { shareKey: 'k', count: 2, waitMs: 9000 };
     const other = b.take('compare');
-    expect(a.checkout('compare', large)).toMatchObject({ kind: 'denied', denial: { code: 'MAX_REACHED' } });
+    expect(a.checkout('compare', large)).toMatchObject({ kind: 'queued', entry: { limit: 'waiting' } });
+    a.cancel(a.seq);
     b.checkin(other);
     expect(a.checkout('compare', large)).toMatchObject({ kind: 'granted' });
   });

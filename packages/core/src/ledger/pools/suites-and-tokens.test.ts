@@ -228,7 +228,7 @@ describe('a policy', () => {
     const max = (line: number) => ({ denial: { code: 'MAX_REACHED', rule: { where: `line ${line}` } } });
     expect(a.checkout('mesh')).toMatchObject(max(3));
     a.take('solve');
-    expect(a.checkout('solve', { waitMs: 9000 })).toMatchObject(max(1));
+    expect(a.checkout('solve')).toMatchObject(max(1));
     expect(fixture.client('b').checkout('mesh')).toMatchObject({
       denial: { code: 'EXCLUDED', rule: { where: 'line 2' } },
     });

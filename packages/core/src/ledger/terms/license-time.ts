@@ -1,4 +1,5 @@
 import { returnToBooking, trimBookings } from '../bookings/booked-seats.ts';
+import { partsOf } from '../bookings/joint-bookings.ts';
 import { endBorrow } from '../borrows/borrow-records.ts';
 import { forgetLapses, noteLapse } from '../borrows/lapsed-borrows.ts';
 import { leaveQueue } from '../checkout/queue.ts';
@@ -46,7 +47,7 @@ export function endWhatIsDue(state: LedgerState): void {
   // The budget does not apply here, since an entry that stayed in the queue could still be served.
   denyExpiredKeys(state);
   for (let entry = dueEntry(state); entry !== undefined && budget > 0; entry = dueEntry(state)) {
-    leaveQueue(state, entry, { why: 'waitOver', denial: denyWaitOver(state, entry) });
+    leaveQueue(state, entry, { why: 'waitOver', denial: denyWaitOver(state, entry, partsOf(entry)) });
     budget--;
   }
   if (state.isSweepDue) sweep(state, budget);

@@ -33,7 +33,7 @@ function siteWith(rules: readonly TestRule[], features: readonly TestFeature[] =
 describe('a checkout that waits for a limit', () => {
   it('runs five tasks two at a time, in order of arrival', { tags: 'guarantee' }, () => {
     const { fixture } = siteWith([eachUser(2)]);
-    const tasks = [1, 2, 3, 4, 5].map(() => newClient(fixture, 'ann'));
+    const tasks = [1, 2, 3, 4, 5].map((task) => fixture.client(`task${task}`, { user: 'ann' }));
     expect(tasks.map((task) => task.checkout('cad', wait).kind).join()).toBe('granted,granted,queued,queued,queued');
     for (const [at, task] of tasks.entries()) {
       serveQueues(fixture);

@@ -1,6 +1,3 @@
-import { decideCheckout } from '../checkout/decide-checkout.ts';
-import { singlesOf } from '../checkout/multi-feature-checkout.ts';
-import { addEntry, entryFor } from '../checkout/queue.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import { limitWaitsVersion } from '../contract/ledger-versions.ts';
@@ -8,11 +5,14 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { deny } from '../denials/deny.ts';
 import { denyHopeless } from '../denials/hopeless-denials.ts';
 import { denyTooLow } from '../denials/queue-denials.ts';
+import { isServable } from '../policy/servable.ts';
 import { needOf } from '../pools/claims.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Session } from '../state/records.ts';
-import { isServable } from '../terms/sweep.ts';
+import { decideCheckout } from './decide-checkout.ts';
+import { singlesOf } from './multi-feature-checkout.ts';
+import { addEntry, entryFor } from './queue.ts';
 
 /**
  * Lets a checkout that a `max` rule denies wait for that rule, if it has a wait and could be served later. Returns its

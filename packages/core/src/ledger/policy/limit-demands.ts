@@ -1,9 +1,8 @@
 import type { Counted } from '../../policy/policy-index.ts';
-import { partsOf } from '../bookings/joint-bookings.ts';
-import { evaluatePolicy } from '../policy/access.ts';
-import { queuedPrices } from '../policy/tallies.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout } from '../state/records.ts';
+import { evaluatePolicy } from './access.ts';
+import { queuedPrices } from './tallies.ts';
 
 /** What a checkout would add to one limit if it joined the queue. */
 export interface Demand extends Counted {
@@ -32,17 +31,4 @@ export function demandsOf(state: LedgerState, parts: readonly QueuedCheckout[]):
 /** The seats that the limit would have left after the demand; negative if it is exceeded. */
 export function roomAfter({ counted: { count, tally }, subject, seats }: Demand): number {
   return count - tally.of(subject) - seats;
-}
-
-/** Registers a waiter with its limits. A booking is registered once it has all its parts. */
-export function awaitLimits(state: LedgerState, entry: QueuedCheckout): void {
-  if (entry.isBooking && entry.featuresToBook.at(-1) !== entry.feature.name) return;
-  const parts = partsOf(entry);
-  state.limitWaiters.add(parts[0]!, demandsOf(state, parts));
-}
-
-/** Registers all waiters again, after the license, the policy or a group has changed. O(queue entries). */
-export function refreshLimitWaiters(state: LedgerState): void {
-  state.limitWaiters.clear();
-  for (const entry of state.queuedCheckouts.walk()) if (entry.limitAt !== undefined) awaitLimits(state, entry);
 }

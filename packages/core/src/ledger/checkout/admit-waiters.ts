@@ -1,14 +1,14 @@
 import { activeBookings } from '../bookings/booking-keys.ts';
 import { allowedDraw } from '../bookings/draws.ts';
 import { partsOf } from '../bookings/joint-bookings.ts';
-import { admitToQueue } from '../checkout/queue.ts';
-import { serveEntry, serveOffers } from '../checkout/serve-queue.ts';
 import { openSourcesFor } from '../policy/access.ts';
+import { type Demand, demandsOf, roomAfter } from '../policy/limit-demands.ts';
 import { isAllClosed } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { standingAt } from '../state/limit-waiters.ts';
 import type { QueuedCheckout } from '../state/records.ts';
-import { type Demand, demandsOf, roomAfter } from './demands.ts';
+import { admitToQueue } from './queue.ts';
+import { serveEntry, serveOffers } from './serve-queue.ts';
 
 /** Ends a command: serves the entries that need no free seat, and admits those that their limits allow. */
 export function serveAndAdmit(state: LedgerState): void {
