@@ -101,6 +101,8 @@ export const queuePlaceSchema = z.object({
   checkoutSeq: z.int(),
   position: z.int(),
   untilMs: z.number(),
+  /** Set if the checkout waits for a `max` rule of the policy before it joins the queue. */
+  isAtLimit: z.boolean().optional(),
 });
 
 export const denialSchema = z.object({

@@ -36,6 +36,8 @@ export interface QueueStatus {
   readonly position: number;
   /** The estimated time until the servers open for checkouts, ms. Present only while the checkout waits for that. */
   readonly opensInMs?: number;
+  /** Set if the checkout waits for a `max` rule of the policy. */
+  readonly isAtLimit?: boolean;
 }
 
 /** Outputs for connections and the process. */

@@ -221,9 +221,14 @@ export interface CheckoutOptions extends SeatOptions, HolderOptions {
   readonly signal?: AbortSignal;
   /**
    * A callback that gets the checkout's `position` in the queue while it waits, counted from 1. If the servers have not
-   * opened for checkouts yet, `opensInMs` estimates the milliseconds until they do.
+   * opened for checkouts yet, `opensInMs` estimates the milliseconds until they do. `isAtLimit` is set if it waits for a
+   * `max` rule of the policy.
    */
-  readonly onQueued?: (status: { readonly position: number; readonly opensInMs?: number }) => void;
+  readonly onQueued?: (status: {
+    readonly position: number;
+    readonly opensInMs?: number;
+    readonly isAtLimit?: boolean;
+  }) => void;
 }
 
 /** Options of {@link BookingClient.book}. */

@@ -107,12 +107,16 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
    * (guarantee Q3 Queue order).
    */
   assignable(isBound: (session: string) => boolean): readonly AssignableView[];
-  /** Iterates lazily over a feature's queue from its head. Includes entries for features that share pools with it. */
+  /**
+   * Iterates lazily over a feature's queue from its head, and then over the checkouts that wait for a limit.
+   * Includes entries for features that share pools with it.
+   */
   queue(feature: string): IterableIterator<QueueView>;
   /** The name of a feature's queue. All features that share pools under the license in force have the same queue. */
   queueNameOf(feature: string): string;
   /**
    * The first entry of each queue. A new leader waits at most one second for the clients of these entries to resume.
+   * If a queue has only checkouts that wait for a limit, it is the first of these.
    */
   queueHeads(): readonly QueueView[];
   /** All grants that are *ending*; O(their number). */

@@ -121,6 +121,7 @@ export const queuePageSchema = pageOf(
     ...holderDetails,
     groups,
     position: z.int().describe('from 1'),
+    isAtLimit: z.boolean().optional().describe('it waits for a `max` rule before it joins the queue'),
     until: z.string().describe('when the checkout stops waiting'),
   }),
 );

@@ -112,7 +112,12 @@ export const borrowColumns = (scope: Scope): readonly Column<Grant>[] => [
 export const queueColumns = (scope: Scope): readonly Column<RowOf<'queue'>>[] => [
   ...requestColumns(scope),
   seats,
-  { title: 'Position', sortKey: 'position', width: '6rem', cell: ({ position }) => numberText(position) },
+  {
+    title: 'Position',
+    sortKey: 'position',
+    width: '6rem',
+    cell: ({ position, isAtLimit }) => (isAtLimit === true ? 'At limit' : numberText(position)),
+  },
   timeColumn<RowOf<'queue'>>('Times out at', 'until', ({ until }) => until),
 ];
 

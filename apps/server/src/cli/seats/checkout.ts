@@ -66,8 +66,9 @@ function showGranted(grants: readonly GrantFacts[], options: CheckoutCliOptions)
 }
 
 /** On standard error, since scripts expect the result in the first line. */
-function showQueued({ position, opensInMs }: QueuePlace, options: CheckoutCliOptions): void {
-  if (options.json === true) printError(JSON.stringify({ event: 'queued', position, opensInMs }));
+function showQueued({ position, opensInMs, isAtLimit }: QueuePlace, options: CheckoutCliOptions): void {
+  if (options.json === true) printError(JSON.stringify({ event: 'queued', position, opensInMs, isAtLimit }));
+  else if (isAtLimit === true) printError("Waiting until the policy's limit allows the checkout …");
   else if (opensInMs === undefined) printError(`Waiting in the queue at position ${position} …`);
   else printError(`Waiting: checkouts open in about ${Math.ceil(opensInMs / 1_000)} s …`);
 }

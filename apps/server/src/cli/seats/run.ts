@@ -112,14 +112,15 @@ const ended = (code: number): ProgramEnd => ({ code, signal: null });
 /** Says once that the command waits. */
 export function queueReporter({ features }: SeatRequest): (place: QueuePlace) => void {
   let isReported = false;
-  return ({ position, opensInMs }) => {
-    const where =
-      opensInMs === undefined
-        ? `at position ${position} in the queue`
-        : `until checkouts open in about ${Math.ceil(opensInMs / 1_000)} s`;
-    if (!isReported) say(`waiting for a seat of ${features.join(', ')}, ${where}`);
+  return (place) => {
+    if (!isReported) say(`waiting for a seat of ${features.join(', ')}, ${waitText(place)}`);
     isReported = true;
   };
+}
+
+function waitText({ position, opensInMs, isAtLimit }: QueuePlace): string {
+  if (opensInMs !== undefined) return `until checkouts open in about ${Math.ceil(opensInMs / 1_000)} s`;
+  return isAtLimit === true ? "until the policy's limit allows it" : `at position ${position} in the queue`;
 }
 
 /** Says why no seat was granted. */

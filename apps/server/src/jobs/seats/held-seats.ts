@@ -50,6 +50,7 @@ export type Refusal = { readonly granted: false; readonly code: string; readonly
 export interface QueuePlace {
   readonly position: number;
   readonly opensInMs?: number;
+  readonly isAtLimit?: boolean;
 }
 
 /** Options of a checkout. */

@@ -9,6 +9,7 @@ import { isHeld, type Refusal } from '../seats/held-seats.ts';
 import type { JobRequest } from './job-files.ts';
 import type { SlurmConfig } from './slurm-config.ts';
 import { licenseOf } from './slurm-licenses.ts';
+import { waitForSeats } from './wait-for-seats.ts';
 
 /** A job that has its nodes rather waits for an election or a restart than is requeued. */
 const controlWaitMs = 60_000;
@@ -73,7 +74,7 @@ export class JobBooking {
     const options = { ...access.get(vendor)!, identity, controlWaitMs };
     await using source = bookingSource(options, { key, takeOver: true, terms });
     const what = licenses.map(({ name, seats }) => `${name}:${seats}`).join(',');
-    const held = await source.take(wanted, { signal, onQueued: () => log(`waiting for ${what}`) });
+    const held = await waitForSeats(source, wanted, { signal, onQueued: () => log(`waiting for ${what}`) });
     if (!isHeld(held)) {
       log(`could not book ${what}: ${held.message} (${held.code})`);
       return held;

@@ -212,8 +212,9 @@ export class Checkouts {
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, Math.max(nowMs, waitEndMs(checkout)));
       session.heartbeats.force();
     }
+    const status = { position: place.position, ...(place.isAtLimit && { isAtLimit: true }) };
     if (checkout.isAbandoned) this.#cancel(checkout, session);
-    else this.#emit({ kind: 'queued', call: checkout.call, status: { position: place.position } });
+    else this.#emit({ kind: 'queued', call: checkout.call, status });
   }
 
   /**

@@ -123,6 +123,7 @@ export function* queueEntries(ledger: Ledger) {
   for (const head of ledger.queueHeads())
     for (const entry of ledger.queue(head.feature)) {
       const { id, feature, version, count, user, host, position, untilMs } = entry;
-      yield { id, feature, version, count, user, host, ...holderDetailsOf(entry), position, untilMs };
+      const atLimit = entry.limit === 'waiting' && { isAtLimit: true };
+      yield { id, feature, version, count, user, host, ...holderDetailsOf(entry), position, ...atLimit, untilMs };
     }
 }

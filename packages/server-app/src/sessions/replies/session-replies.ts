@@ -114,5 +114,5 @@ export function wireGrant(grant: GrantView): WireGrant {
 /** A queue entry as it is sent to its client. */
 export function wirePlace(place: QueueView): WireQueuePlace {
   const { id, feature, count, checkoutSeq, position, untilMs } = place;
-  return { id, feature, count, checkoutSeq, position, untilMs };
+  return { id, feature, count, checkoutSeq, position, untilMs, ...(place.limit === 'waiting' && { isAtLimit: true }) };
 }

@@ -23,10 +23,11 @@ export interface TimedRequest {
 /** Adds the times to a denial that the ledger can't know, since only the leader knows which holders are silent. */
 export function timedDenial(parts: TimedDenialParts, denial: Denial, request: TimedRequest): Denial {
   const items = request.items.filter(({ feature }) => feature === denial.feature);
-  const shortage = shortageOf(denial.code, items);
+  const code = denial.code === 'WAIT_OVER' && denial.rule?.source === 'policy' ? 'MAX_REACHED' : denial.code;
+  const shortage = shortageOf(code, items);
   if (shortage === undefined) return denial;
   const shown = withEarlierProgram(parts, denial, request, shortage);
-  const tellsOfOthers = parts.denialsWithSilentHolders.includes(denial.code);
+  const tellsOfOthers = parts.denialsWithSilentHolders.includes(code);
   return tellsOfOthers ? withSilentHolder(parts, shown, shortage) : shown;
 }
 

@@ -1,4 +1,5 @@
 import type { GrantView, LedgerEvent, QueueView } from '@lic/core';
+import { limits } from '@lic/overload';
 import { expect, it } from 'vitest';
 import { AddressShares } from './address-shares.ts';
 
@@ -44,6 +45,20 @@ it('limits queue places per address and feature, and frees one on a grant or can
   shares.applied(queued('a'));
   shares.applied({ kind: 'unqueued', entry: entry('a'), why: 'waitOver' });
   expect(may()).toEqual([true, true, true]);
+});
+
+it('gives the checkouts that wait for a limit a quota of their own, until they are granted', () => {
+  const shares = makeShares();
+  shares.bound('a', '10.0.0.1');
+  const add = (id: string): void =>
+    shares.applied({ kind: 'queued', entry: { ...entry('a'), id, limit: 'waiting' }, user: 'u', host: 'h' });
+  for (let at = 1; at < limits.quotas.limitWaitersPerAddress; at++) add(`q${at}`);
+  expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
+  add('q0');
+  expect([shares.mayWait('10.0.0.1', 'compare'), shares.mayWait('10.0.0.2', 'compare')]).toEqual([false, true]);
+  const grant = { session: 'a', feature: 'compare' } as GrantView;
+  shares.applied({ kind: 'granted', grant, fromQueue: true, place: 'q0' });
+  expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
 });
 
 it('counts a session of an earlier term once it resumes, and follows it to another address', () => {

@@ -20,7 +20,10 @@ export interface QueuesBefore {
 export function queuesBefore(ledger: Ledger, command: LedgerCommand): QueuesBefore {
   const epoch = 'session' in command ? (ledger.session(command.session)?.epoch ?? 0) : 0;
   const heads = new Map(
-    ledger.queueHeads().map(({ feature, session }) => [ledger.queueNameOf(feature), session] as const),
+    ledger
+      .queueHeads()
+      .filter(({ limit }) => limit !== 'waiting')
+      .map(({ feature, session }) => [ledger.queueNameOf(feature), session] as const),
   );
   return { command, epoch, heads };
 }

@@ -63,6 +63,8 @@ const namedPaths = {
   notIncluded: 'an include list denied a checkout',
   excludedFromQueue: 'a queued checkout was denied by a new policy',
   maxReached: 'a limit of a policy was reached',
+  limitAwaited: 'a checkout waited for a limit of a policy',
+  admitted: 'a checkout joined the queue after its wait for a limit',
   reserved: 'the last seats were reserved for others',
   reservationUsed: 'a seat was taken that was reserved for its holder',
   priorityServed: 'a place in the queue was served before one that was older',

@@ -83,6 +83,12 @@ export class RulePaths {
         this.#reach((this.#lingering.get(event.grant.id) ?? 0) <= command.at ? 'lingered' : 'lingerTaken');
         this.#lingering.delete(event.grant.id);
         return;
+      case 'queued':
+        if (event.entry.limit === 'waiting') this.#reach('limitAwaited');
+        return;
+      case 'admitted':
+        this.#reach('admitted');
+        return;
       case 'unqueued':
         if (['EXCLUDED', 'NOT_INCLUDED'].includes(event.denial?.code ?? ''))
           this.#reach(command.kind === 'members' ? 'excludedBySync' : 'excludedFromQueue');
@@ -125,7 +131,8 @@ export class RulePaths {
     if (model.hasReservation(grant)) this.#reach('reservationUsed');
     const isOlder = (id: string): boolean => Number(id.slice(1)) < Number(place.slice(1));
     const waiting = fromQueue ? [...ledger.queue(feature)] : [];
-    if (waiting.some((entry) => entry.feature === feature && isOlder(entry.id))) this.#reach('priorityServed');
+    if (waiting.some((entry) => entry.feature === feature && entry.limit === undefined && isOlder(entry.id)))
+      this.#reach('priorityServed');
   }
 
   #reach(path: RarePath | undefined): void {

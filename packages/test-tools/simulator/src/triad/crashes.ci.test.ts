@@ -388,7 +388,7 @@ describe('a denial', () => {
     const next = await desk.program(8, { through: await desk.cluster.leader() });
     const atLimit = await desk.ask(next, next.checkoutMessage({ count: 2 }));
     expect(atLimit).toMatchObject({ denial: { code: 'MAX_REACHED', message: expect.stringMatching(earlier) } });
-    expect(JSON.stringify(atLimit)).not.toContain('does not help');
+    expect(JSON.stringify(atLimit)).not.toContain('Check in a seat');
     await next.checkout({ waitMs: 1_000 });
     expect((await next.link.next('denied')).denial).toMatchObject({
       code: 'WAIT_OVER',
