@@ -101,7 +101,7 @@ function serveWhileOffered(state: LedgerState, holder: Holder): void {
     if (holder.lingering === 0 && open.size === 0) break;
     state.visits++;
     const part = firstOffered(openSourcesFor(state, entry), entry);
-    if (part !== undefined) serve(state, entry, part);
+    if (part !== undefined) serveEntry(state, entry, part);
   }
   state.offers.clear();
 }

@@ -176,7 +176,7 @@ export class LedgerState extends LedgerGlobals {
   /** The bookings and the queue entries that name them, by the hash of the booking key. */
   readonly bookings = new Map<string, BookingKey>();
   /** Queued checkouts for which a holder or a booking may have seats now. Empty between commands. */
-  readonly offers = new Set<Pick<Holder | BookingKey, 'waiting'>>();
+  readonly offers = new Set<Holder | Pick<BookingKey, 'waiting'>>();
   /**
    * Set when the license terms or the time have changed so that any queued checkout might now share seats.
    * `trimBookings` then examines all bookings, and `serveOffers` all queues.

@@ -22,8 +22,8 @@ it("runs five tasks two at a time, beyond their address's share of the queue", {
     await triad.pass(1_100);
     const grants = [...triad.ledger.grants()];
     expect(grants.map(({ session }) => session)).toEqual(tasks.slice(at, at + 2).map(({ session }) => session));
-    const { grant } = at < 2 ? { grant: grants[0]! } : await task.link.next('granted');
-    await task.checkin(grant);
+    expect(task.link.pushed('granted')).toHaveLength(at < 2 ? 0 : 1);
+    await task.checkin(grants[0]!);
   }
 });
 
@@ -46,7 +46,6 @@ it('names the limit when the wait times out', { tags: 'slow' }, async () => {
   const ann = await triad.client('ann');
   await ann.hold();
   await ann.checkout({ waitMs: 1_000 });
-  await triad.pass(1_100);
   expect((await ann.link.next('denied')).denial).toMatchObject({
     code: 'WAIT_OVER',
     rule: { source: 'policy' },

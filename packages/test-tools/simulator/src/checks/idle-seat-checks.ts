@@ -93,7 +93,7 @@ function servableEntries(ledger: Ledger, isServed: IsServed): ReadonlySet<string
 /** The first entries of a queue with only this pool, as far as its free and unreserved seats go. */
 function fitting(ledger: Ledger, pool: PoolView, isServed: IsServed): readonly string[] {
   const { licenseTimeMs } = ledger.summary();
-  const queue = [...ledger.queue(pool.feature)];
+  const queue = [...ledger.queue(pool.feature)].filter(({ limit }) => limit !== 'waiting');
   if (pool.named !== undefined || queue.some(({ isJoint }) => isJoint)) return [];
   let seats = (pool.free ?? 0) - (pool.reserved ?? 0);
   const ids: string[] = [];
