@@ -118,7 +118,7 @@ export class ModelKeys extends ModelMeters {
   }
 
   #isSame(one: string, other: string): boolean {
-    const { policy } = this;
-    return policy ? personOf(policy, one) === personOf(policy, other) : one === other;
+    const policy = this.policy ?? {};
+    return personOf(policy, one) === personOf(policy, other);
   }
 }

@@ -71,7 +71,7 @@ export class ModelPolicy {
   #isNamed({ kind, by, name }: PolicyRule, asker: Asker): boolean {
     const policy = this.policy!;
     const isAnyDomain = kind === 'exclude' && this.ledgerVersion >= nameMatchingVersion;
-    const aliases = isAnyDomain ? loginsOf(asker.user) : [];
+    const aliases = isAnyDomain ? loginsOf(asker.user.toLowerCase()) : [];
     const isUser = (written: string) =>
       isPerson(policy, written, asker.user) ||
       aliases.some((alias) => hasName(policy, personOf(policy, written), alias));

@@ -9,12 +9,13 @@ export function loginsOf(user: string): readonly string[] {
   return [user, user.replace(/.*\\/, ''), user.replace(/.*\\/, '').replace(/@.*/, '')];
 }
 
-/** The name without a domain that the policy lists. */
-export function personOf({ domains = [] }: Pick<PolicyDocument, 'domains'>, user: string): string {
+/** The name in lower case, without a domain that the policy lists. The model's policies never set `ignoreCase`. */
+export function personOf({ domains = [] }: Pick<PolicyDocument, 'domains'>, spelling: string): string {
+  const user = spelling.toLowerCase();
   if (domains.length === 0 || !qualifier.test(user)) return user;
   const login = loginsOf(user).at(-1)!;
   const spellings = domains.flatMap((domain) => [`${domain}\\${login}`, `${login}@${domain}`]);
-  return login !== '*' && spellings.some((one) => one.toLowerCase() === user.toLowerCase()) ? login : user;
+  return login !== '*' && spellings.some((one) => one.toLowerCase() === user) ? login : user;
 }
 
 /** Whether a name or a pattern of the policy matches a name. */
@@ -28,6 +29,6 @@ export function hasName({ patterns }: PolicyDocument, written: string, name: str
 export function isPerson(policy: PolicyDocument, written: string, user: string): boolean {
   const [wanted, person] = [personOf(policy, written), personOf(policy, user)];
   return qualifier.test(wanted)
-    ? hasName(policy, wanted, user)
+    ? hasName(policy, wanted, user.toLowerCase())
     : !qualifier.test(person) && hasName(policy, wanted, person);
 }
