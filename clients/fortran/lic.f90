@@ -8,13 +8,26 @@ module lic
 
   !> The values of lic_error%status, which are those of lic_status.
   integer, parameter, public :: lic_ok = 0, lic_denied = 1, lic_unavailable = 2, lic_not_trusted = 3, &
-    lic_invalid = 4, lic_cancelled = 5, lic_failed = 6
+    lic_invalid = 4, lic_cancelled = 5, lic_failed = 6, lic_seat_lost = 7
+
+  !> The values of lic_health_report%state, which are those of lic_health_state.
+  integer, parameter, public :: lic_health_connecting = 0, lic_health_available = 1, lic_health_reconnecting = 2, &
+    lic_health_unavailable = 3, lic_health_closed = 4
 
   !> The result of a call. `code` is a stable name, such as NO_SEATS, and `message` is for people.
+  !> `reason` is the argument of INVALID_ARGUMENT, or `lost` or the end of the seat for SEAT_LOST.
   type, public :: lic_error
     integer :: status = lic_ok
-    character(:), allocatable :: code, message
+    character(:), allocatable :: code, message, reason
   end type lic_error
+
+  !> Whether a client can ask for seats. `server` is the leader's name, and `error` is why the client is unavailable.
+  type, public :: lic_health_report
+    integer :: state = lic_health_closed
+    logical :: is_ready = .false.
+    character(:), allocatable :: server
+    type(lic_error) :: error
+  end type lic_health_report
 
   !> A session at the license servers. It is a handle, like a unit number: close it once, whatever copies exist.
   type, public :: lic_client
@@ -22,6 +35,8 @@ module lic
     type(c_ptr) :: handle = c_null_ptr
   contains
     procedure :: open => open_client
+    procedure :: connect
+    procedure :: health => read_health
     procedure :: checkout
     procedure :: features => list_features
     procedure :: install
@@ -42,6 +57,8 @@ module lic
   contains
     procedure :: holds
     procedure :: was_lost
+    procedure :: check => check_seat
+    procedure :: waited_ms
     procedure :: count => seat_count
     procedure :: source => seat_source
     procedure :: checkin
@@ -103,6 +120,7 @@ module lic
     type(c_funptr) :: on_queued = c_null_funptr, on_change = c_null_funptr
     type(c_ptr) :: context = c_null_ptr, borrow_file = c_null_ptr
     integer(c_int64_t) :: borrow_ms = 0, borrow_until_ms = 0
+    type(c_ptr) :: user = c_null_ptr, project = c_null_ptr, label = c_null_ptr
   end type c_request
 
   abstract interface
@@ -121,6 +139,19 @@ module lic
       type(c_error), intent(out) :: error
     end function c_open
 
+    integer(c_int) function c_connect(client, canceller, error) bind(c, name='lic_connect')
+      import :: c_error, c_int, c_ptr
+      type(c_ptr), value :: client, canceller
+      type(c_error), intent(out) :: error
+    end function c_connect
+
+    integer(c_int) function c_health(client, server, error) bind(c, name='lic_health')
+      import :: c_char, c_error, c_int, c_ptr
+      type(c_ptr), value :: client
+      character(kind=c_char), intent(out) :: server(512)
+      type(c_error), intent(out) :: error
+    end function c_health
+
     integer(c_int) function c_checkout(client, request, seat, error) bind(c, name='lic_checkout')
       import :: c_error, c_int, c_ptr, c_request
       type(c_ptr), value :: client
@@ -133,6 +164,17 @@ module lic
       import :: c_int, c_ptr
       type(c_ptr), value :: seat
     end function c_holds
+
+    integer(c_int) function c_seat_check(seat, error) bind(c, name='lic_seat_check')
+      import :: c_error, c_int, c_ptr
+      type(c_ptr), value :: seat
+      type(c_error), intent(out) :: error
+    end function c_seat_check
+
+    integer(c_int64_t) function c_seat_waited_ms(seat) bind(c, name='lic_seat_waited_ms')
+      import :: c_int64_t, c_ptr
+      type(c_ptr), value :: seat
+    end function c_seat_waited_ms
 
     integer(c_int32_t) function c_seat_count(seat) bind(c, name='lic_seat_count')
       import :: c_int32_t, c_ptr
@@ -251,16 +293,42 @@ contains
     call describe(error, failure)
   end subroutine open_client
 
+  !> Waits until the client is available, without taking a seat. It fails as a checkout does.
+  subroutine connect(client, error)
+    class(lic_client), intent(in) :: client
+    type(lic_error), intent(out) :: error
+    type(c_error) :: failure
+
+    error%status = c_connect(client%handle, c_null_ptr, failure)
+    call describe(error, failure)
+  end subroutine connect
+
+  !> The health at this moment. It returns immediately. From the first call on, even an idle client stays connected.
+  subroutine read_health(client, health)
+    class(lic_client), intent(in) :: client
+    type(lic_health_report), intent(out) :: health
+    character(kind=c_char) :: chars(512)
+    type(c_error) :: failure
+
+    health%state = c_health(client%handle, chars, failure)
+    health%is_ready = health%state == lic_health_available .or. health%state == lic_health_reconnecting
+    health%server = text_of(chars)
+    health%error%status = failure%status
+    call describe(health%error, failure)
+  end subroutine read_health
+
   !> Takes `count` seats, or as many as are free from `count_min` on. It waits in the queue for up to `wait_ms`.
   !> `released_at` is the product's release date, such as '2026-03-31', for a license with `supportedUntil`.
-  subroutine checkout(client, feature, seat, error, version, count, count_min, wait_ms, released_at)
+  !> `user`, `project` and `label` say whom a service's checkout is for. A blank user or project is refused.
+  subroutine checkout(client, feature, seat, error, version, count, count_min, wait_ms, released_at, user, project, &
+    label)
     class(lic_client), intent(in) :: client
     character(*), intent(in) :: feature
     type(lic_seat), intent(out) :: seat
     type(lic_error), intent(out) :: error
-    character(*), intent(in), optional :: version, released_at
+    character(*), intent(in), optional :: version, released_at, user, project, label
     integer, intent(in), optional :: count, count_min, wait_ms
-    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version, c_released_at
+    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version, c_released_at, c_user, c_project, c_label
     type(c_request) :: request
     type(c_error) :: failure
 
@@ -268,6 +336,9 @@ contains
     call pass_text(feature, c_feature, request%feature)
     if (present(version)) call pass_text(version, c_version, request%version)
     if (present(released_at)) call pass_text(released_at, c_released_at, request%released_at)
+    if (present(user)) call pass_text(user, c_user, request%user)
+    if (present(project)) call pass_text(project, c_project, request%project)
+    if (present(label)) call pass_text(label, c_label, request%label)
     if (present(count)) request%count = int(count, c_int32_t)
     if (present(count_min)) request%count_min = int(count_min, c_int32_t)
     if (present(wait_ms)) request%wait_ms = int(wait_ms, c_int32_t)
@@ -414,6 +485,24 @@ contains
     if (.not. was_lost) was_lost = has_changed /= 0
   end function was_lost
 
+  !> Like `holds`, with an error to pass on: its status is lic_ok or lic_seat_lost.
+  subroutine check_seat(seat, error)
+    class(lic_seat), intent(in) :: seat
+    type(lic_error), intent(out) :: error
+    type(c_error) :: failure
+
+    error%status = c_seat_check(seat%handle, failure)
+    call describe(error, failure)
+  end subroutine check_seat
+
+  !> How long the checkout waited in the queue; 0 after the checkin.
+  integer(c_int64_t) function waited_ms(seat)
+    class(lic_seat), intent(in) :: seat
+
+    waited_ms = 0
+    if (c_associated(seat%handle)) waited_ms = c_seat_waited_ms(seat%handle)
+  end function waited_ms
+
   !> How many seats were granted; 0 after the checkin.
   integer function seat_count(seat)
     class(lic_seat), intent(in) :: seat
@@ -516,6 +605,7 @@ contains
 
     error%code = text_of(failure%code)
     error%message = text_of(failure%message)
+    error%reason = text_of(failure%reason)
   end subroutine describe
 
   pure function text_of(chars) result(text)

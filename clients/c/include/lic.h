@@ -23,6 +23,9 @@
 /** The size of an array that holds any host id. */
 #define LIC_HOST_ID_SIZE 256
 
+/** The size of an array that holds the name of any server. */
+#define LIC_NAME_SIZE 512
+
 /** The size of the array for the path of an installed license. */
 #define LIC_PATH_SIZE 4096
 
@@ -65,8 +68,10 @@ typedef enum lic_status {
   /** lic_cancel() or lic_close() ended the call: `CANCELLED`, `CLOSED`. */
   LIC_CANCELLED = 5,
   /** Any other failure: `BORROW_OVER` and the other codes of borrows, `CRYPTO_UNSUPPORTED`, `REFUSED`, `FORKED`,
-     `SYSTEM`. */
-  LIC_FAILED = 6
+     `UPGRADE_REQUIRED`, `SYSTEM`. */
+  LIC_FAILED = 6,
+  /** Only from lic_seat_check(): `SEAT_LOST`. */
+  LIC_SEAT_LOST = 7
 } lic_status;
 
 /** Why a call failed. It needs no initialization and no cleanup, and its layout never changes. */
@@ -76,8 +81,8 @@ typedef struct lic_error {
   /** A stable name, such as `NO_SEATS`. */
   char code[64];
   /**
-   * The failed check of `NOT_COVERED`, the server's code of `REFUSED`, the end of the seat for `GRANT_ENDED`, or the
-   * argument of `INVALID_ARGUMENT`.
+   * The failed check of `NOT_COVERED`, the server's code of `REFUSED`, the end of the seat for `GRANT_ENDED` and
+   * `SEAT_LOST`, or the argument of `INVALID_ARGUMENT`.
    */
   char reason[64];
   /** For people: one line, without control characters. */
@@ -95,6 +100,20 @@ typedef enum lic_state {
   /** Final. lic_seat_end_reason() says why. Stop using the seat, then check it in. */
   LIC_ENDED = 2
 } lic_state;
+
+/** Whether a client can ask for seats. */
+typedef enum lic_health_state {
+  /** It is looking for its first leader, for at most 10 s. */
+  LIC_HEALTH_CONNECTING = 0,
+  /** Ready: it is connected to the leader, or has a usable license without servers. */
+  LIC_HEALTH_AVAILABLE = 1,
+  /** Ready: it lost the leader less than 10 s ago, as in a failover. Calls wait for the next leader. */
+  LIC_HEALTH_RECONNECTING = 2,
+  /** It has had no leader for 10 s, or no source can be used. */
+  LIC_HEALTH_UNAVAILABLE = 3,
+  /** It is NULL, is being closed, or belongs to the parent process. */
+  LIC_HEALTH_CLOSED = 4
+} lic_health_state;
 
 /** A request to the vendor's service. Only the library makes one, and it is valid until its function returns. */
 typedef struct lic_post {
@@ -132,7 +151,8 @@ typedef enum lic_post_fault {
  *
  * Each call runs in a new thread of the library, and several may run at once. It should return soon after
  * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
- * A request runs only during a call or while a seat is held. The last of those cancels it, and waits up to 2 s.
+ * A request runs only during a call or while a seat is held. The last of those cancels it, and waits up to 2 s. After
+ * lic_health() or lic_connect(), the client itself makes such a call once a minute, until lic_close().
  */
 typedef int32_t lic_post_function(void *context, lic_post *post);
 
@@ -256,6 +276,15 @@ typedef struct lic_request {
   int64_t borrow_ms;
   /** Until when lic_borrow() borrows, in place of `borrow_ms`. */
   int64_t borrow_until_ms;
+  /**
+   * Whom a service's checkout or consumption is for, in 1 to 128 characters each. NULL selects the client's own, and an
+   * empty text is `INVALID_ARGUMENT`. At servers that don't support them, the call fails with `UPGRADE_REQUIRED`.
+   * Licenses without servers and borrows ignore them.
+   */
+  const char *user;
+  const char *project;
+  /** Up to 256 characters for finding one operation, such as a trace id. Servers that don't support it get none. */
+  const char *label;
 } lic_request;
 
 /** The result of lic_consume(). The caller sets `size`. */
@@ -327,6 +356,26 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
 LIC_API void lic_close(lic_client *client);
 
 /**
+ * Waits until the client is LIC_HEALTH_AVAILABLE, or fails as a checkout does. It takes no seat and starts no trial.
+ * Other calls connect on their own, so use it to find a wrong address at startup. `canceller` may be NULL.
+ *
+ * From the first call of this function or of lic_health() on, the client keeps a connection to the leader even while it
+ * is idle, and checks its sources every 5 s in one further thread.
+ */
+LIC_API lic_status lic_connect(lic_client *client, lic_canceller *canceller, lic_error *error);
+
+/**
+ * The health at this moment, for a readiness probe. It waits for no server and no disk, and `on_change` may call it.
+ *
+ * `server` is NULL, or an array of LIC_NAME_SIZE that gets the leader's name, or an empty text if there is none. With
+ * LIC_HEALTH_UNAVAILABLE, `error` gets the error that a checkout would get, and otherwise LIC_OK.
+ */
+LIC_API lic_health_state lic_health(lic_client *client, char *server, lic_error *error);
+
+/** Nonzero if lic_health() is LIC_HEALTH_AVAILABLE or LIC_HEALTH_RECONNECTING. */
+LIC_API int lic_is_ready(lic_client *client);
+
+/**
  * Takes seats, and blocks until they are granted or denied. Free the seat with lic_checkin().
  *
  * It reads all of the request but `borrow_ms` and `borrow_until_ms`. If `borrow_file` has a borrow that covers the
@@ -338,6 +387,7 @@ LIC_API lic_status lic_checkout(lic_client *client, const lic_request *request, 
  * Takes seats of up to 32 different features, all or none. `requests` and `seats` are arrays of `count` elements.
  *
  * `canceller` and `fail_fast` are those of the first request. Several features allow no `wait_ms` or `borrow_file`.
+ * The first request's `user`, `project` and `label` apply to all. The others may repeat them, but can't differ.
  */
 LIC_API lic_status lic_checkout_all(lic_client *client, const lic_request *requests, size_t count, lic_seat **seats,
                                     lic_error *error);
@@ -370,6 +420,12 @@ LIC_API int lic_holds(const lic_seat *seat);
 /** The state at this moment. It is as cheap as lic_holds(). NULL counts as LIC_ENDED. */
 LIC_API lic_state lic_seat_state(const lic_seat *seat);
 
+/**
+ * Like lic_holds(), with an error to pass on: LIC_OK, or else LIC_SEAT_LOST with the code `SEAT_LOST`. Its `reason` is
+ * `lost` while the seat may still be held again, and otherwise that of lic_seat_end_reason().
+ */
+LIC_API lic_status lic_seat_check(const lic_seat *seat, lic_error *error);
+
 /** Reports activity of the user. From the first call on, the administrator's policy may end the seat as idle. */
 LIC_API void lic_seat_active(lic_seat *seat);
 
@@ -400,6 +456,8 @@ LIC_API int64_t lic_seat_expires_at_ms(const lic_seat *seat);
 LIC_API int lic_seat_in_grace(const lic_seat *seat);
 /** Nonzero if the seats are above the licensed count. */
 LIC_API int lic_seat_overdraft(const lic_seat *seat);
+/** The time from the first answer that the checkout has to wait until the grant; 0 if it did not wait. */
+LIC_API int64_t lic_seat_waited_ms(const lic_seat *seat);
 /** When the borrow expires; 0 if the seat is not borrowed. */
 LIC_API int64_t lic_seat_borrowed_until_ms(const lic_seat *seat);
 /**
@@ -424,7 +482,8 @@ LIC_API const char *lic_seat_end_note(const lic_seat *seat);
 /**
  * Uses up units of a metered feature, exactly once. `consumption` may be NULL.
  *
- * It reads `feature`, `version`, `released_at`, `count`, `count_min`, `fail_fast` and `canceller`.
+ * It reads `feature`, `version`, `released_at`, `count`, `count_min`, `fail_fast`, `canceller`, `user`, `project` and
+ * `label`.
  */
 LIC_API lic_status lic_consume(lic_client *client, const lic_request *request, lic_consumption *consumption,
                                lic_error *error);

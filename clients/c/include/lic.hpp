@@ -47,6 +47,24 @@ class Error : public std::runtime_error {
   std::shared_ptr<const lic_error> error_;
 };
 
+/** Thrown by Seat::check() as `SEAT_LOST`, and by a checkout as `GRANT_ENDED`. reason() is `lost`, or the seat's end.
+ */
+class SeatLost : public Error {
+ public:
+  using Error::Error;
+};
+
+/** The result of Client::health(). */
+struct Health {
+  lic_health_state state;
+  /** Whether a readiness probe should pass: the state is LIC_HEALTH_AVAILABLE or LIC_HEALTH_RECONNECTING. */
+  bool ready;
+  /** The leader's name, or empty. */
+  std::string server;
+  /** With LIC_HEALTH_UNAVAILABLE: what a checkout would throw. */
+  std::optional<Error> error;
+};
+
 /** The options of a Client. Empty texts select the defaults of lic_options. */
 struct Options {
   /** The vendor's name as in its licenses, and the text of `vendor.pub`. */
@@ -93,6 +111,10 @@ struct Request {
   std::function<void(const Change &)> on_change{};
   /** Gets an exception that has left either callback, in the same thread. Default: it is dropped. It must not throw. */
   std::function<void(std::exception_ptr)> on_exception{};
+  /** Whom a service's checkout or consumption is for. Default: the client's own. An empty text is refused. */
+  std::optional<std::string> user{}, project{};
+  /** For finding one operation, such as a trace id. */
+  std::string label{};
 };
 
 /** The result of Client::consume(). */
@@ -128,6 +150,14 @@ struct Deleter {
 inline std::string text(const char *value) { return value == nullptr ? "" : value; }
 inline const char *or_default(const std::string &value) { return value.empty() ? nullptr : value.c_str(); }
 
+/** A zero byte would cut the name down to another user's, so it becomes the empty name, which the library refuses. */
+inline const char *holder_name(const std::optional<std::string> &name) {
+  if (!name) {
+    return nullptr;
+  }
+  return name->find('\0') == std::string::npos ? name->c_str() : "";
+}
+
 // The parentheses around min and max keep the macros of windows.h away.
 inline std::optional<Time> time(int64_t ms) {
   const auto last = std::chrono::floor<std::chrono::milliseconds>((Time::duration::max)());
@@ -143,9 +173,13 @@ inline int32_t narrow(std::chrono::milliseconds duration) {
 template <typename Function, typename... Arguments>
 void call(Function function, Arguments... arguments) {
   lic_error error{};
-  if (function(arguments..., &error) != LIC_OK) {
-    throw Error(error);
+  if (function(arguments..., &error) == LIC_OK) {
+    return;
   }
+  if (error.status == LIC_SEAT_LOST || std::string(std::data(error.code)) == "GRANT_ENDED") {
+    throw SeatLost(error);
+  }
+  throw Error(error);
 }
 
 /** The callbacks of a request, at an address that stays the same when its seat is moved. */
@@ -273,6 +307,8 @@ class Seat {
   /** Whether the seats are certainly yours now. Ask as often as you like. */
   [[nodiscard]] bool holds() const noexcept { return state() == LIC_HOLDING; }
   [[nodiscard]] lic_state state() const noexcept { return lic_seat_state(seat_.get()); }
+  /** Throws SeatLost unless the seats are certainly yours now. */
+  void check() const { detail::call(lic_seat_check, seat_.get()); }
   /** Reports activity of the user. From the first call on, the policy may end the seat as idle. */
   void active() noexcept {
     if (seat_) {
@@ -309,6 +345,10 @@ class Seat {
   /** After Client::borrow(): how far this machine's clock is ahead of the servers'. Zero for up to ten minutes. */
   [[nodiscard]] std::chrono::milliseconds clock_ahead() const noexcept {
     return std::chrono::milliseconds(read(lic_seat_clock_ahead_ms));
+  }
+  /** How long the checkout waited in the queue. */
+  [[nodiscard]] std::chrono::milliseconds waited() const noexcept {
+    return std::chrono::milliseconds(read(lic_seat_waited_ms));
   }
   [[nodiscard]] bool in_grace() const noexcept { return read(lic_seat_in_grace) != 0; }
   [[nodiscard]] bool overdraft() const noexcept { return read(lic_seat_overdraft) != 0; }
@@ -378,10 +418,22 @@ class Client {
     client_.reset(client);
   }
 
+  /** Waits until the client is available, without taking a seat. It throws what a checkout would. */
+  void connect(const Canceller *canceller = nullptr) { detail::call(lic_connect, client_.get(), handle_of(canceller)); }
+
+  /** For a readiness probe. It returns immediately. From the first call on, even an idle client stays connected. */
+  [[nodiscard]] Health health() {
+    std::vector<char> server(LIC_NAME_SIZE);
+    lic_error error{};
+    const lic_health_state state = lic_health(client_.get(), server.data(), &error);
+    const bool ready = state == LIC_HEALTH_AVAILABLE || state == LIC_HEALTH_RECONNECTING;
+    return {state, ready, server.data(), error.status == LIC_OK ? std::nullopt : std::optional(Error(error))};
+  }
+
   /** Blocks until the seats are granted or denied. */
   [[nodiscard]] Seat checkout(const Request &request) { return take(lic_checkout, request); }
 
-  /** Takes seats of several features, all or none. */
+  /** Takes seats of several features, all or none. The first request's user, project and label apply to all. */
   [[nodiscard]] std::vector<Seat> checkout_all(const std::vector<Request> &requests) {
     std::vector<std::shared_ptr<detail::Callbacks>> callbacks(requests.size());
     std::vector<lic_request> natives(requests.size());
@@ -495,6 +547,9 @@ class Client {
     native.on_change = callbacks != nullptr && request.on_change ? detail::Callbacks::changed : nullptr;
     native.context = callbacks;
     native.borrow_file = detail::or_default(request.borrow_file);
+    native.user = detail::holder_name(request.user);
+    native.project = detail::holder_name(request.project);
+    native.label = detail::or_default(request.label);
     return native;
   }
 

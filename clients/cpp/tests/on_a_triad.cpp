@@ -1,5 +1,5 @@
 // on_a_triad VENDOR_KEY BORROW_FILE: tests lic.hpp against the servers in LIC_SERVERS. It prints `revoke ID` when it
-// needs a grant to be revoked.
+// needs a grant to be revoked, and waits for a line of input after `holder`.
 #include <chrono>
 #include <exception>
 #include <future>
@@ -8,6 +8,7 @@
 #include <mutex>
 #include <stdexcept>
 #include <string>
+#include <thread>
 #include <type_traits>
 #include <utility>
 
@@ -75,15 +76,65 @@ void cancels_a_wait(lic::Client &client) {
   expect(code_of([&] { return client.checkout(request); }) == "INVALID_ARGUMENT", "a huge wait does not wrap");
 }
 
+void reports_its_health(lic::Options options) {
+  lic::Client client(options);
+  client.connect();
+  const lic::Health health = client.health();
+  expect(health.state == LIC_HEALTH_AVAILABLE && health.ready && !health.server.empty() && !health.error, "a leader");
+  options.offline = true;
+  lic::Client offline(options);
+  expect(code_of([&] { offline.connect(); }) == "NO_SERVER", "connect fails like a checkout");
+  const lic::Health outage = offline.health();
+  expect(!outage.ready && outage.error && outage.error->code() == "NO_SERVER", "the cause of an outage");
+}
+
+void names_its_user(lic::Client &client) {
+  lic::Request request{"one"};
+  request.user = "bob";
+  request.project = "apollo";
+  request.label = "trace-1";
+  const lic::Seat seat = client.checkout(request);
+  std::cout << "holder\n" << std::flush;
+  std::cin.ignore();
+  for (const std::string &user : {std::string(), std::string("bob\0x", 5)}) {
+    request.user = user;
+    expect(code_of([&] { return client.checkout(request); }) == "INVALID_ARGUMENT", "a bad user is refused");
+  }
+}
+
+void tells_its_wait(lic::Client &client) {
+  const std::chrono::milliseconds pause(20);
+  lic::Request request{"one"};
+  lic::Seat taken = client.checkout(request);
+  expect(taken.waited().count() == 0, "a free seat needs no wait");
+  request.wait = std::chrono::hours(1);
+  request.on_queued = [&](int /*position*/) {
+    std::this_thread::sleep_for(pause);
+    taken.checkin();
+  };
+  expect(client.checkout(request).waited() >= pause, "the time in the queue");
+}
+
+std::string loss_of(const lic::Seat &seat) {
+  try {
+    seat.check();
+    return "held";
+  } catch (const lic::SeatLost &lost) {
+    return lost.code() + ' ' + lost.reason();
+  }
+}
+
 void reports_a_revocation(lic::Client &client) {
   std::promise<lic::Change> changed;
   lic::Request request{"one"};
   request.on_change = [&changed](const lic::Change &change) { changed.set_value(change); };
   const lic::Seat seat = client.checkout(request);
+  expect(loss_of(seat) == "held" && loss_of({}) == "SEAT_LOST checkedIn", "only a held seat passes its check");
   std::cout << "revoke " << seat.id() << '\n' << std::flush;
   const lic::Change change = changed.get_future().get();
   expect(change.state == LIC_ENDED && change.reason == "revoked" && change.note == "for a test", "the change");
   expect(!seat.holds() && seat.end_reason() == "revoked", "the seat has ended");
+  expect(loss_of(seat) == "SEAT_LOST revoked", "the loss is thrown");
 }
 
 void survives_a_callback_that_blocks_and_throws(const lic::Options &options) {
@@ -135,6 +186,9 @@ int main(int argc, char **argv) try {
   reads_what_was_granted(client);
   expect(client.features().at(1).vendor_data == "größe" && orphan.source() == "server", "features and sources");
   cancels_a_wait(client);
+  reports_its_health(options);
+  names_its_user(client);
+  tells_its_wait(client);
   reports_a_revocation(client);
   survives_a_callback_that_blocks_and_throws(options);
   borrows(client, options, argv[2]);

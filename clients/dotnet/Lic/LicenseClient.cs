@@ -30,6 +30,39 @@ public sealed unsafe class LicenseClient : IDisposable
 
     private delegate int Cancellable(NativeCall call, CancellerHandle canceller, Native.Error* error);
 
+    /// <summary>Waits until the client is available, without taking a seat. It throws what a checkout would.</summary>
+    public void Connect(CancellationToken cancellation = default) =>
+        Call((_, canceller, error) => Native.lic_connect(handle, canceller, error), cancellation);
+
+    /// <summary>Like <see cref="Connect"/>, on a thread of its own.</summary>
+    public Task ConnectAsync(CancellationToken cancellation = default) =>
+        Task.Factory.StartNew(
+            () => Connect(cancellation),
+            cancellation,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default);
+
+    /// <summary>
+    /// The health at this moment, for a readiness probe. It returns immediately, and never throws. From the first call
+    /// on, even an idle client stays connected.
+    /// </summary>
+    public Health Health()
+    {
+        var server = stackalloc byte[Native.NameSize];
+        Native.Error error;
+        try
+        {
+            var state = isDisposed == 0 ? Native.lic_health(handle, server, &error) : HealthState.Closed;
+            var hasLeader = state == HealthState.Available && server[0] != 0;
+            var failure = state == HealthState.Unavailable ? Native.ExceptionOf(&error) : null;
+            return new(state, hasLeader ? Native.TextAt((nint)server) : null, failure);
+        }
+        catch (ObjectDisposedException)
+        {
+            return new(HealthState.Closed, null, null);
+        }
+    }
+
     /// <summary>Takes seats, and blocks until they are granted or denied.</summary>
     public Seat Checkout(SeatRequest request, CancellationToken cancellation = default) =>
         Call([request], (native, seat, error) => Native.lic_checkout(handle, native, seat, error), cancellation)[0];
@@ -42,7 +75,10 @@ public sealed unsafe class LicenseClient : IDisposable
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
 
-    /// <summary>Takes seats of several features, all or none. Dispose of each.</summary>
+    /// <summary>
+    /// Takes seats of several features, all or none. Dispose of each. The first request's user, project and label apply
+    /// to all.
+    /// </summary>
     public IReadOnlyList<Seat> CheckoutAll(IEnumerable<SeatRequest> requests, CancellationToken cancellation = default)
     {
         SeatRequest[] all = [.. requests];

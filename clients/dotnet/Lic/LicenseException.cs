@@ -17,10 +17,12 @@ public enum LicenseErrorKind
     Cancelled,
     /// <summary>Any other failure.</summary>
     Failed,
+    /// <summary>The seat is not held: see <see cref="Seat.ThrowIfLost"/>.</summary>
+    SeatLost,
 }
 
 /// <summary>A denial, or another failure of a call. Its message is one line for people.</summary>
-public sealed class LicenseException : Exception
+public class LicenseException : Exception
 {
     /// <inheritdoc/>
     public LicenseException() { }

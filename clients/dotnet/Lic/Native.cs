@@ -60,6 +60,8 @@ internal static unsafe class Native
 
     internal const int HostIdSize = 256;
 
+    internal const int NameSize = 512;
+
     internal const int ProxySize = 1024;
 
     internal const int PathSize = 4096;
@@ -72,6 +74,7 @@ internal static unsafe class Native
         public int Count, CountMin, WaitMs, FailFast;
         public nint Display, ShareKey, Canceller, OnQueued, OnChange, Context, BorrowFile;
         public long BorrowMs, BorrowUntilMs;
+        public nint User, Project, Label;
     }
 
     internal struct Consumption
@@ -85,6 +88,12 @@ internal static unsafe class Native
 
     [DllImport(Library)]
     internal static extern void lic_close(nint client);
+
+    [DllImport(Library)]
+    internal static extern int lic_connect(ClientHandle client, CancellerHandle canceller, Error* error);
+
+    [DllImport(Library)]
+    internal static extern HealthState lic_health(ClientHandle client, byte* server, Error* error);
 
     [DllImport(Library)]
     internal static extern int lic_checkout(ClientHandle client, Request* request, nint* seat, Error* error);
@@ -125,6 +134,9 @@ internal static unsafe class Native
 
     [DllImport(Library)]
     internal static extern SeatState lic_seat_state(SeatHandle seat);
+
+    [DllImport(Library)]
+    internal static extern int lic_seat_check(SeatHandle seat, Error* error);
 
     [DllImport(Library)]
     internal static extern void lic_seat_active(SeatHandle seat);
@@ -205,6 +217,9 @@ internal static unsafe class Native
     internal static extern int lic_seat_overdraft(nint seat);
 
     [DllImport(Library)]
+    internal static extern long lic_seat_waited_ms(nint seat);
+
+    [DllImport(Library)]
     internal static extern long lic_seat_borrowed_until_ms(nint seat);
 
     [DllImport(Library)]
@@ -254,11 +269,26 @@ internal static unsafe class Native
         {
             cancellation.ThrowIfCancellationRequested();
         }
+        throw ExceptionOf(error);
+    }
+
+    internal static LicenseException ExceptionOf(Error* error)
+    {
         static string Text(byte* text) => TextAt((nint)text) ?? "";
-        throw new LicenseException(Text(error->Message))
+        var code = Text(error->Code);
+        if (error->Status == LicenseErrorKind.SeatLost || code == "GRANT_ENDED")
+        {
+            return new SeatLostException(Text(error->Message))
+            {
+                Kind = error->Status,
+                Code = code,
+                Reason = Text(error->Reason),
+            };
+        }
+        return new LicenseException(Text(error->Message))
         {
             Kind = error->Status,
-            Code = Text(error->Code),
+            Code = code,
             Reason = Text(error->Reason),
             Details = Text(error->Details),
         };

@@ -61,6 +61,9 @@ internal sealed unsafe class NativeCall : IDisposable
             OnChange = request.OnChange is null ? 0 : Callbacks.OnChange,
             Context = ContextOf(request),
             BorrowFile = Text(request.BorrowFile),
+            User = Text(request.User),
+            Project = Text(request.Project),
+            Label = Text(request.Label),
         };
     }
 

@@ -40,6 +40,7 @@ public sealed class Seat : IDisposable
         BorrowedUntil = Native.TimeOf(Native.lic_seat_borrowed_until_ms(seat));
         BorrowLeft = TimeSpan.FromMilliseconds(Native.lic_seat_borrow_left_ms(seat));
         ClockAhead = TimeSpan.FromMilliseconds(Native.lic_seat_clock_ahead_ms(seat));
+        Waited = TimeSpan.FromMilliseconds(Native.lic_seat_waited_ms(seat));
         InGrace = Native.lic_seat_in_grace(seat) != 0;
         IsOverdraft = Native.lic_seat_overdraft(seat) != 0;
     }
@@ -89,6 +90,9 @@ public sealed class Seat : IDisposable
     /// </summary>
     public TimeSpan ClockAhead { get; }
 
+    /// <summary>How long the checkout waited in the queue.</summary>
+    public TimeSpan Waited { get; }
+
     /// <summary>The license has expired and is in its grace period: tell the user to renew it.</summary>
     public bool InGrace { get; }
 
@@ -111,6 +115,25 @@ public sealed class Seat : IDisposable
             {
                 return SeatState.Ended;
             }
+        }
+    }
+
+    /// <summary>Throws <see cref="SeatLostException"/> unless the seats are certainly yours now.</summary>
+    public unsafe void ThrowIfLost()
+    {
+        Native.Error error;
+        try
+        {
+            Native.Check(Native.lic_seat_check(handle, &error), &error);
+        }
+        catch (ObjectDisposedException)
+        {
+            throw new SeatLostException($"The checkout of \"{Feature}\" ended (checkedIn).")
+            {
+                Kind = LicenseErrorKind.SeatLost,
+                Code = "SEAT_LOST",
+                Reason = "checkedIn",
+            };
         }
     }
 

@@ -30,6 +30,18 @@ public sealed record SeatRequest(string Feature, int Count = 1)
     /// <summary>A value by which the license may share seats.</summary>
     public string? ShareKey { get; init; }
 
+    /// <summary>
+    /// Whom a service's checkout or consumption is for, in 1 to 128 characters. Default: the client's own user. At
+    /// servers that don't support it, the call fails with <c>UPGRADE_REQUIRED</c>.
+    /// </summary>
+    public string? User { get; init; }
+
+    /// <summary>Like <see cref="User"/>, for the project.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>Up to 256 characters for finding one operation, such as a trace id.</summary>
+    public string? Label { get; init; }
+
     /// <summary>The file that keeps a borrow. A checkout falls back on it if no server answers.</summary>
     public string? BorrowFile { get; init; }
 

@@ -1,5 +1,6 @@
 // Tests VENDOR_KEY BORROW_FILE [TRIAL_KEY TRIAL_FILE]: tests the binding against the servers in LIC_SERVERS. It prints
-// `revoke ID` when it needs a grant to be revoked. It installs the trial in the user's license directory.
+// `revoke ID` when it needs a grant to be revoked, and waits for a line of input after `holder`. It installs the
+// trial in the user's license directory.
 using System.Runtime.CompilerServices;
 using Lic;
 
@@ -12,6 +13,9 @@ FreesSeatsOnDisposal();
 FreesForgottenSeats();
 ReadsWhatWasGranted();
 CancelsWaits();
+ReportsItsHealth();
+NamesItsUser();
+TellsItsWait();
 SurvivesACallbackThatBlocksAndThrows();
 ReportsARevocation();
 Borrows(args[1]);
@@ -85,6 +89,41 @@ void CancelsWaits()
     Expect(Thrown<LicenseException>(() => pending.GetAwaiter().GetResult()).Kind == LicenseErrorKind.Cancelled);
 }
 
+void ReportsItsHealth()
+{
+    using var other = new LicenseClient(options);
+    other.ConnectAsync().Wait();
+    Expect(other.Health() is { State: HealthState.Available, IsReady: true, Server.Length: > 0, Error: null });
+    other.Dispose();
+    Expect(other.Health() is { State: HealthState.Closed, IsReady: false });
+    using var offline = new LicenseClient(options with { Offline = true });
+    Expect(ThrownBy<LicenseException>(() => offline.Connect()).Code == "NO_SERVER");
+    Expect(offline.Health() is { State: HealthState.Unavailable, Server: null, Error.Code: "NO_SERVER" });
+}
+
+void NamesItsUser()
+{
+    using var seat = client.Checkout(one with { User = "bob", Project = "apollo", Label = "trace-1" });
+    Console.WriteLine("holder");
+    Console.ReadLine();
+    Expect(Thrown<LicenseException>(() => client.Checkout(one with { User = "" })).Reason == "user");
+}
+
+void TellsItsWait()
+{
+    var pause = TimeSpan.FromMilliseconds(20);
+    using var taken = client.Checkout(one);
+    void Release(int _)
+    {
+        Thread.Sleep(pause);
+        taken.Dispose();
+    }
+    using var seat = client.Checkout(one with { Wait = TimeSpan.FromHours(1), OnQueued = Release });
+    Expect(taken.Waited == TimeSpan.Zero && seat.Waited >= pause);
+    seat.ThrowIfLost();
+    Expect(ThrownBy<SeatLostException>(taken.ThrowIfLost).Reason == "checkedIn");
+}
+
 void SurvivesACallbackThatBlocksAndThrows()
 {
     var gate = new object();
@@ -117,6 +156,8 @@ void ReportsARevocation()
     GC.Collect();
     Console.WriteLine($"revoke {seat.Id}");
     Expect(changed.Task.Result == new SeatChange(SeatState.Ended, "revoked", "for a test") && !seat.Holds);
+    var lost = ThrownBy<SeatLostException>(seat.ThrowIfLost);
+    Expect(lost is { Kind: LicenseErrorKind.SeatLost, Code: "SEAT_LOST", Reason: "revoked" });
 }
 
 void Borrows(string file)
@@ -149,11 +190,14 @@ static void Expect(bool condition, [CallerLineNumber] int line = 0)
     }
 }
 
-static TException Thrown<TException>(Func<IDisposable> call) where TException : Exception
+static TException Thrown<TException>(Func<IDisposable> call) where TException : Exception =>
+    ThrownBy<TException>(() => call().Dispose());
+
+static TException ThrownBy<TException>(Action call) where TException : Exception
 {
     try
     {
-        call().Dispose();
+        call();
     }
     catch (TException error)
     {

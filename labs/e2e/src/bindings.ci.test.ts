@@ -55,6 +55,14 @@ async function run(
   return { code: child.exitCode, lines, stderr: errors.join('') };
 }
 
+/** After a test program has printed `holder`, checks whom its seat is for, and lets it continue. */
+async function checkHolder(line: string, input: Writable): Promise<void> {
+  if (line !== 'holder') return;
+  const { grants } = await triad.status();
+  input.write('\n');
+  expect(grants).toContainEqual(expect.objectContaining({ user: 'bob', project: 'apollo', label: 'trace-1' }));
+}
+
 /** The program in a binding's README. */
 async function readmeProgram(directory: string, language: string): Promise<string> {
   const readme = await readFile(inRepository(`clients/${directory}/README.md`), 'utf8');
@@ -82,7 +90,7 @@ describe('C++', { timeout }, () => {
     expect(await run([readme])).toEqual({ code: 0, lines: ['working with compare 12.0'], stderr: '' });
     const sanitizers = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
     const tests = await compileCpp(inRepository('clients/cpp/tests/on_a_triad.cpp'), inTemporary('tests'), sanitizers);
-    expect(await run([tests, triad.vendorKey, inTemporary('cpp.borrow')])).toEqual(passed);
+    expect(await run([tests, triad.vendorKey, inTemporary('cpp.borrow')], checkHolder)).toEqual(passed);
   });
 
   it("passes clang-format and clang-tidy with the C client's settings", async ({ skip }) => {
@@ -104,7 +112,7 @@ describe('C#', { timeout }, () => {
   it('builds without a warning of the analyzers, and passes its tests, which include its README', async ({ skip }) => {
     skip(missingFor.dotnet() !== '', missingFor.dotnet());
     const args = [triad.vendorKey, inTemporary('dotnet.borrow'), trial.vendorKey, trial.path];
-    const outcome = await run([...(await dotnetProgram('Tests')), ...args]);
+    const outcome = await run([...(await dotnetProgram('Tests')), ...args], checkHolder);
     expect(outcome).toEqual(passed);
     expect(outcome.lines[0]).toBe('working with compare 12.0');
     const statements = (await readmeProgram('dotnet', 'csharp')).split('\n\n').at(-1) ?? '';
@@ -141,14 +149,24 @@ describe('Fortran', { timeout }, () => {
     expect(await run([await compileFortran(source, inTemporary('openmp'), options)])).toEqual(passed);
   });
 
-  it.for(['lic.f90', 'hold.f90', 'tests/license_key.f90', 'tests/openmp.f90', 'tests/without_servers.f90'])(
-    '%s is formatted as findent does it',
-    async (name, { skip }) => {
-      skip(needs('findent') !== '', needs('findent'));
-      const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
-      expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);
-    },
-  );
+  it('serves a service', async ({ skip }) => {
+    skip(missingFor.fortran() !== '', missingFor.fortran());
+    const program = await compileFortran(inRepository('clients/fortran/tests/service.f90'), inTemporary('service'));
+    expect(await run([program], checkHolder)).toEqual(passed);
+  });
+
+  it.for([
+    'lic.f90',
+    'hold.f90',
+    'tests/license_key.f90',
+    'tests/openmp.f90',
+    'tests/service.f90',
+    'tests/without_servers.f90',
+  ])('%s is formatted as findent does it', async (name, { skip }) => {
+    skip(needs('findent') !== '', needs('findent'));
+    const formatted = await outputOf(['sh', '-c', `findent -i2 -k2 -Rr <${name}`], inRepository('clients/fortran'));
+    expect(await readFile(inRepository(`clients/fortran/${name}`), 'utf8')).toBe(formatted);
+  });
 });
 
 const ofBindings = products.filter(({ language }) => ['C++', 'C#', 'Fortran'].includes(language));

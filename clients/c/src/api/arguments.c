@@ -115,6 +115,7 @@ static bool read_counts(struct wanted *wanted, const lic_request *request, lic_e
 }
 
 bool arguments_read_wanted(struct wanted *wanted, const lic_request *request, lic_error *error) {
+  wanted->holder = (struct holder){0};
   if (!read_name(wanted->feature, request->feature, "feature", error) ||
       !read_name(wanted->version, request->version, "version", error) ||
       !read_name(wanted->released_at, request->released_at, "released_at", error) ||
@@ -135,6 +136,22 @@ bool arguments_read_wanted(struct wanted *wanted, const lic_request *request, li
 bool arguments_read_feature(struct wanted *wanted, const lic_request *request, lic_error *error) {
   if (!arguments_read_wanted(wanted, request, error)) return false;
   return wanted->feature[0] != '\0' || fail_argument(error, "feature", "is required");
+}
+
+/** An empty name must not pass for the service's own. */
+static bool read_holder_name(char name[NAME_SIZE], const char *given, const char *argument, lic_error *error) {
+  text_copy(name, NAME_SIZE, given);
+  return given == NULL || text_is_name(given) || fail_argument(error, argument, "must be UTF-8 of 1 to 128 characters");
+}
+
+bool arguments_read_holder(struct holder *holder, const lic_request *request, lic_error *error) {
+  if (!read_holder_name(holder->user, request->user, "user", error) ||
+      !read_holder_name(holder->project, request->project, "project", error)) {
+    return false;
+  }
+  text_copy(holder->label, LABEL_SIZE, request->label);
+  if (request->label == NULL || text_fits(request->label, LABEL_CHARS_MAX)) return true;
+  return fail_argument(error, "label", "must be UTF-8 of at most 256 characters");
 }
 
 bool arguments_check_duration(int32_t ms, const char *argument, lic_error *error) {

@@ -28,6 +28,9 @@ bool arguments_read_wanted(struct wanted *wanted, const lic_request *request, li
 /** The same, for a request that needs a feature. */
 bool arguments_read_feature(struct wanted *wanted, const lic_request *request, lic_error *error);
 
+/** Only checkouts and consumptions have a holder. */
+bool arguments_read_holder(struct holder *holder, const lic_request *request, lic_error *error);
+
 bool arguments_check_duration(int32_t ms, const char *argument, lic_error *error);
 
 #endif

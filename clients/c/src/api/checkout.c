@@ -22,13 +22,28 @@ struct checkout {
   const struct call *call;
   /** The end of the wait, monotonic. */
   int64_t until_ms;
+  /** When it first had to wait, monotonic; NEVER_MS until then. */
+  int64_t queued_ms;
 };
+
+static bool check_repeated(const char *given, const char *first, const char *argument, lic_error *error) {
+  return given == NULL || text_equal(given, first) ||
+         fail_argument(error, argument, "must be that of the first request");
+}
+
+/** The servers know one holder for all features, so another one would be lost. */
+static bool read_holder(struct holder *holder, const lic_request *first, const lic_request *request, lic_error *error) {
+  return arguments_read_holder(holder, first, error) && check_repeated(request->user, first->user, "user", error) &&
+         check_repeated(request->project, first->project, "project", error) &&
+         check_repeated(request->label, holder->label, "label", error);
+}
 
 static bool read_item(const struct checkout *checkout, struct call *call, size_t index, lic_error *error) {
   lic_request request;
   const void *given = (const char *)checkout->given + index * checkout->first.size;
   struct wanted *wanted = &call->items[index].wanted;
   if (!arguments_read_request(&request, given, error) || !arguments_read_feature(wanted, &request, error)) return false;
+  if (!read_holder(&wanted->holder, &checkout->first, &request, error)) return false;
   if (checkout->count > 1 && (request.wait_ms != 0 || request.borrow_file != NULL)) {
     return fail_argument(error, request.wait_ms != 0 ? "wait_ms" : "borrow_file",
                          "is not possible for several features");
@@ -107,7 +122,7 @@ static bool has_borrow(const void *context) {
   return is_usable;
 }
 
-static bool ask_servers(const struct checkout *checkout, struct triad *triad, lic_error *error) {
+static bool ask_servers(struct checkout *checkout, struct triad *triad, lic_error *error) {
   lic_client *client = checkout->client;
   lic_request request = checkout->first;
   if (has_borrow(checkout)) request.fail_fast = 1;
@@ -116,18 +131,27 @@ static bool ask_servers(const struct checkout *checkout, struct triad *triad, li
   for (size_t i = 0; i < checkout->count; i++) call->items[i] = checkout->call->items[i];
   client_lock(client);
   if (request.wait_ms > 0) call->wait_ms = greater(checkout->until_ms - client->clock.now.monotonic_ms, 1);
+  call->queued_ms = checkout->queued_ms;
   bool is_granted = waiting_run(client, triad, call, &request, error);
+  checkout->queued_ms = call->queued_ms;
   for (size_t i = 0; is_granted && i < checkout->count; i++) {
     checkout->seats[i]->triad = triad;
+    checkout->seats[i]->waited_ms = call->waited_ms;
     seat_open_granted(checkout->seats[i], client, call->items[i].holding);
   }
   client_unlock(client);
   return is_granted;
 }
 
+/** For a source that has no queue. Only a checkout of one feature can wait. */
+static void note_wait(const struct checkout *checkout) {
+  checkout->seats[0]->waited_ms = greater(system_now().monotonic_ms - checkout->queued_ms, 0);
+}
+
 static bool ask_source(void *context, struct attempt *attempt) {
-  const struct checkout *checkout = context;
+  struct checkout *checkout = context;
   if (attempt->triad != NULL) return ask_servers(checkout, attempt->triad, &attempt->error);
+  note_wait(checkout);
   struct local_request request = {checkout->call, checkout->seats, checkout->first.canceller};
   if (!transaction_run(checkout->client, attempt->local, &request, &attempt->error)) return false;
   failure_clear(&attempt->error);
@@ -139,13 +163,14 @@ static bool ask_borrow(const struct checkout *checkout, const struct attempts *a
   if (!attempts_allow_borrow(attempts)) return false;
   const struct wanted *wanted = &checkout->call->items[0].wanted;
   struct borrowed *borrowed = usable_borrow(checkout->client, checkout->first.borrow_file, wanted);
+  note_wait(checkout);
   if (borrowed != NULL && take_borrowed(checkout->client, checkout->seats[0], borrowed, wanted)) return true;
   borrowed_free(borrowed);
   return false;
 }
 
 /** A local license has no queue, so a checkout that waits for one asks again and again. */
-static bool ask_until_served(const struct checkout *checkout, struct order *order, lic_error *error) {
+static bool ask_until_served(struct checkout *checkout, struct order *order, lic_error *error) {
   const lic_request *request = &checkout->first;
   for (bool is_first = true;; is_first = false) {
     if (order_run(order, error)) return true;
@@ -154,6 +179,7 @@ static bool ask_until_served(const struct checkout *checkout, struct order *orde
     if (request->wait_ms == 0 || !attempts_have(&order->attempts, attempt_is_full)) return false;
     int64_t now_ms = system_now().monotonic_ms;
     if (now_ms >= checkout->until_ms || failure_is(error, "WAIT_OVER")) break;
+    checkout->queued_ms = lesser(checkout->queued_ms, now_ms);
     if (is_first && request->on_queued != NULL) request->on_queued(request->context, 1);
     waiting_pause(checkout->client, request->canceller, lesser(now_ms + LOCAL_RETRY_MS, checkout->until_ms));
   }
@@ -166,6 +192,7 @@ static bool ask_sources(lic_client *client, struct checkout *checkout, const str
   order.canceller = checkout->first.canceller;
   order.has_borrow = has_borrow;
   checkout->call = call;
+  checkout->queued_ms = NEVER_MS;
   checkout->until_ms = system_now().monotonic_ms + checkout->first.wait_ms;
   bool is_done = ask_until_served(checkout, &order, error);
   attempts_free(&order.attempts);

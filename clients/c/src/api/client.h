@@ -7,6 +7,7 @@
 #include "activation/activations.h"
 #include "api/callbacks.h"
 #include "api/disk.h"
+#include "api/health.h"
 #include "api/poster.h"
 #include "api/refresher.h"
 #include "api/triad.h"
@@ -67,6 +68,7 @@ struct lic_client {
   struct poster poster;
   struct refresher refresher;
   struct hosted_keys hosted;
+  struct health health;
   struct log log;
   bool is_closed;
   bool is_stopping;

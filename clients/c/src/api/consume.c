@@ -32,6 +32,7 @@ static bool consume_units(lic_client *client, void *argument, lic_error *error) 
   struct order order = {.client = client, .ask = ask_servers, .context = consume, .needs_servers = true};
   if (!arguments_read_request(&consume->request, consume->given, error) ||
       !arguments_read_feature(&consume->wanted, &consume->request, error) ||
+      !arguments_read_holder(&consume->wanted.holder, &consume->request, error) ||
       !arguments_check_consumption(consume->result, error)) {
     return false;
   }

@@ -15,7 +15,7 @@ void client_step(lic_client *client) {
   seats_notice_losses(client);
   seats_report_activity(client);
   client->clock.wake_at_ms = NEVER_MS;
-  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_step(&triad->engine);
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) triad_step(client, triad);
   hosted_refresh_step(client);
   seats_publish(client);
   for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
@@ -23,6 +23,7 @@ void client_step(lic_client *client) {
     clock_reached(&client->clock, holder->due_ms);
   }
   clock_reached(&client->clock, client->refresher.due_ms);
+  if (client->health.is_watched) clock_reached(&client->clock, client->health.due_ms);
   refresher_cancel_unused(client);
   client_wake_waiters(client);
   blocked_time_expect_step(&client->clock.blocked, client->clock.wake_at_ms);

@@ -105,7 +105,8 @@ static bool is_all_answered(const lic_client *client, const void *unused) {
   for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
     if (calls_are_pending(&triad->engine.calls)) return false;
   }
-  return refresher_is_idle(client) && disk_is_idle(client, unused) && log_writer_is_idle(client);
+  return !client->health.worker.is_working && refresher_is_idle(client) && disk_is_idle(client, unused) &&
+         log_writer_is_idle(client);
 }
 
 /** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */
@@ -128,6 +129,7 @@ void lic_close(lic_client *client) {
   int entry = library_enter();
   if (end_session(client)) {
     thread_join(&client->thread);
+    worker_stop(&client->health.worker);
     disk_stop(client);
     refresher_stop(client);
     poster_stop(client);

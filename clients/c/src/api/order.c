@@ -79,13 +79,17 @@ static bool recall_answer(const struct attempts *earlier, struct attempt *attemp
   return attempt->has_result;
 }
 
+static bool recall(lic_client *client, const struct attempts *earlier, struct attempt *attempt) {
+  if (attempt->key != NULL && (recall_answer(earlier, attempt) || hosted_source_recall(client, attempt))) return true;
+  return attempt->triad != NULL && (recall_answer(earlier, attempt) || recall_failure(client, attempt));
+}
+
 // Each of the following passes returns the attempt whose result is that of the call, or NULL.
 
 static const struct attempt *ask_settings(const struct order *order, const struct attempts *earlier) {
   for (struct attempt *one = order->attempts.first; one != NULL && one->kind != ATTEMPT_TRIAL; one = one->next) {
     if (order->needs_servers && one->kind != ATTEMPT_SERVERS) continue;
-    if (one->key != NULL && (recall_answer(earlier, one) || hosted_source_recall(order->client, one))) continue;
-    if (one->triad != NULL && (recall_answer(earlier, one) || recall_failure(order->client, one))) continue;
+    if (order->purpose == ORDER_CALL && recall(order->client, earlier, one)) continue;
     if (ask(order, one)) return one;
   }
   return NULL;
@@ -159,7 +163,7 @@ static bool ask_all(const struct order *order, const struct attempts *earlier, l
 static bool run(struct order *order, lic_error *error) {
   struct attempts earlier = order->attempts;
   order->attempts = (struct attempts){0};
-  order->is_repeated = earlier.first != NULL;
+  order->is_repeated = earlier.first != NULL || order->purpose == ORDER_QUIET_CHECK;
   order->due_wait_until_ms = system_now().monotonic_ms + HOSTED_DUE_WAIT_MS;
   bool is_done = discovery_list_sources(order->client, &order->attempts, error) && ask_all(order, &earlier, error);
   attempts_free(&earlier);

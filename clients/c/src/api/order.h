@@ -4,7 +4,16 @@
 
 #include "local/attempts.h"
 
+enum order_purpose {
+  ORDER_CALL,
+  /** A check of the health waits for no servers, so it also asks those that have failed lately. */
+  ORDER_CHECK,
+  /** The same without requests to the vendor's service. */
+  ORDER_QUIET_CHECK,
+};
+
 struct order {
+  enum order_purpose purpose;
   lic_client *client;
   /** Asks a usable source. The attempt's error is LIC_OK before. Returns whether its result is that of the call. */
   bool (*ask)(void *context, struct attempt *attempt);

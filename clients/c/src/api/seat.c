@@ -54,6 +54,7 @@ static void open_seat(lic_seat *seat, lic_client *client) {
   client_retain(client);
   seat->client = client;
   seat->next = client->seats;
+  if (seat->next != NULL) seat->next->previous = seat;
   client->seats = seat;
   log_add(&client->log, "checkout of %s from %s", seat->offer->feature,
           seat->borrowed == NULL ? source_name(seat->local) : "borrow");
@@ -138,9 +139,8 @@ void seats_end_borrow(lic_client *client, const char *borrow_id) {
 }
 
 static void unlist(lic_client *client, const lic_seat *seat) {
-  lic_seat **at = &client->seats;
-  while (*at != seat) at = &(*at)->next;
-  *at = seat->next;
+  *(seat->previous == NULL ? &client->seats : &seat->previous->next) = seat->next;
+  if (seat->next != NULL) seat->next->previous = seat->previous;
 }
 
 void seat_free(lic_seat *seat) {

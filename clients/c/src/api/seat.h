@@ -18,11 +18,13 @@ struct lic_seat {
   const struct offer *offer;
   struct covered terms;
   int32_t count;
+  int64_t waited_ms;
   void (*on_change)(void *context, lic_seat *seat, lic_state state);
   void *context;
 
   // Guarded by the client's lock.
   lic_seat *next;
+  lic_seat *previous;
   /** `first`, or the grant that was taken in its place. It stays the same once the seat has ended. */
   struct holding *holding;
   /** Why a local seat ends if the running transaction is written; NULL if it stays. */

@@ -1,5 +1,6 @@
 // What the product reads of a seat, from any thread and without a lock.
 #include "api/seat.h"
+#include "base/failure.h"
 
 /** No seat is a constant object, so the cast is safe. Returns whether the note is new. */
 static bool note_seen_loss(const lic_seat *seat) { return !atomic_set(&((lic_seat *)seat)->was_seen_lost, true); }
@@ -21,6 +22,31 @@ lic_state lic_seat_state(const lic_seat *seat) {
 }
 
 int lic_holds(const lic_seat *seat) { return lic_seat_state(seat) == LIC_HOLDING; }
+
+static void explain_loss(const lic_seat *seat, lic_state state, lic_error *error) {
+  const char *reason = "lost";
+  if (seat == NULL) {
+    reason = "checkedIn";
+    fail(error, "SEAT_LOST", "No seat is held.");
+  } else if (state == LIC_LOST) {
+    fail(error, "SEAT_LOST", "The seat for \"%s\" was lost.", seat->offer->feature);
+  } else {
+    const char *note = lic_seat_end_note(seat);
+    reason = lic_seat_end_reason(seat);
+    fail(error, "SEAT_LOST", "The checkout of \"%s\" ended (%s%s%s).", seat->offer->feature, reason,
+         note == NULL ? "" : ": ", note == NULL ? "" : note);
+  }
+  text_copy(error->reason, sizeof error->reason, reason);
+}
+
+lic_status lic_seat_check(const lic_seat *seat, lic_error *error) {
+  lic_error own;
+  if (error == NULL) error = &own;
+  lic_state state = lic_seat_state(seat);
+  failure_clear(error);
+  if (state != LIC_HOLDING) explain_loss(seat, state, error);
+  return error->status;
+}
 
 void lic_seat_active(lic_seat *seat) {
   if (seat != NULL) atomic_set(&seat->active_at_ms, system_now().monotonic_ms);
@@ -47,6 +73,8 @@ int64_t lic_seat_expires_at_ms(const lic_seat *seat) {
 int lic_seat_in_grace(const lic_seat *seat) { return seat->first != NULL && seat->first->is_in_grace; }
 
 int lic_seat_overdraft(const lic_seat *seat) { return seat->first != NULL && seat->first->is_overdraft; }
+
+int64_t lic_seat_waited_ms(const lic_seat *seat) { return seat->waited_ms; }
 
 int64_t lic_seat_borrowed_until_ms(const lic_seat *seat) { return seat->borrowed == NULL ? 0 : seat->offer->until_ms; }
 

@@ -2,6 +2,7 @@
 #include <stdlib.h>
 #include "api/client.h"
 #include "base/failure.h"
+#include "logic/outage.h"
 #include "system/boot.h"
 #include "system/machine.h"
 
@@ -81,6 +82,33 @@ void triads_free(struct triad *first) {
     free(triad->network.ways.of_system);
     free(triad);
   }
+}
+
+void triad_step(lic_client *client, struct triad *triad) {
+  const struct leader_watch *watch = &triad->engine.watch;
+  bool had_leader = watch->state == LIC_HEALTH_AVAILABLE;
+  engine_step(&triad->engine);
+  bool has_leader = watch->state == LIC_HEALTH_AVAILABLE;
+  if (has_leader == had_leader || client->is_closed) return;
+  if (!has_leader) {
+    log_add(&client->log, "lost the connection to the license server %s", watch->leader_name);
+  } else if (triad->has_lost_leader) {
+    log_add(&client->log, "reconnected to a license server: %s", watch->leader_name);
+  }
+  triad->has_lost_leader = !has_leader;
+  if (has_leader) triad->failing_until_ms = LONG_AGO_MS;
+}
+
+void triad_watch(lic_client *client, struct triad *triad) {
+  triad->is_gone = false;
+  if (!client->is_closed) leader_watch_start(&triad->engine.watch, &client->clock);
+}
+
+void triad_explain_outage(struct triad *triad, lic_error *error) {
+  const struct engine *engine = &triad->engine;
+  int64_t waited_ms = engine->clock->now.monotonic_ms - engine->watch.since_ms;
+  outage_explain(&engine->servers, &engine->access, engine->gave_up_ms, waited_ms, error);
+  network_advise(&triad->network, engine->watch.since_ms, error);
 }
 
 void triad_note_result(struct triad *triad, const lic_error *result) {

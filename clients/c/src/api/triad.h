@@ -26,6 +26,10 @@ struct triad {
   /** When the session last had a connection, and when a server last refused the proof, monotonic. */
   int64_t reached_ms;
   int64_t refused_ms;
+  /** The last check of the sources has not found it, so it does not count for the health. */
+  bool is_gone;
+  /** The loss of its leader was logged, and no return since. */
+  bool has_lost_leader;
 };
 
 /** The client's triad with these addresses in any order, which is made if there is none. NULL if there is no memory. */
@@ -42,6 +46,15 @@ bool triad_follow(lic_client *client, struct triad *triad, const struct address_
 bool triad_was_reached(const struct triad *triad, int64_t since_ms);
 
 void triads_free(struct triad *first);
+
+/** Runs a step of the engine, and logs the loss and the return of its leader. */
+void triad_step(lic_client *client, struct triad *triad);
+
+/** Makes it count for the client's health, and keep a connection to its leader. */
+void triad_watch(lic_client *client, struct triad *triad);
+
+/** The error that a checkout would get while the triad is unavailable. */
+void triad_explain_outage(struct triad *triad, lic_error *error);
 
 /** Remembers whether a call has found a trusted server. */
 void triad_note_result(struct triad *triad, const lic_error *result);

@@ -26,6 +26,7 @@ static lic_status status_of(const char *code) {
       {"LICENSE_UNREADABLE", LIC_INVALID},
       {"CANCELLED", LIC_CANCELLED},
       {"CLOSED", LIC_CANCELLED},
+      {"SEAT_LOST", LIC_SEAT_LOST},
   };
   for (size_t i = 0; i < sizeof statuses / sizeof *statuses; i++) {
     if (text_equal(statuses[i].code, code)) return statuses[i].status;

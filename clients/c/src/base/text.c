@@ -38,7 +38,7 @@ void utf8_add(struct buffer *buffer, uint32_t character) {
   while (following-- > 0) buffer_add_char(buffer, (char)(0x80U | (character >> (6 * following) & 0x3FU)));
 }
 
-bool text_is_name(const char *text) {
+bool text_fits(const char *text, size_t chars_max) {
   size_t units = 0;
   for (size_t left = strlen(text); left > 0;) {
     uint32_t character = 0;
@@ -48,8 +48,10 @@ bool text_is_name(const char *text) {
     text += length;
     left -= length;
   }
-  return units >= 1 && units <= NAME_CHARS_MAX;
+  return units <= chars_max;
 }
+
+bool text_is_name(const char *text) { return text[0] != '\0' && text_fits(text, NAME_CHARS_MAX); }
 
 bool text_equal(const char *one, const char *other) {
   return one == NULL || other == NULL ? one == other : strcmp(one, other) == 0;

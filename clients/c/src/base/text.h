@@ -25,6 +25,9 @@ enum {
   NAME_CHARS_MAX = 128,
   /** The size of an array that holds any name. */
   NAME_SIZE = 3 * NAME_CHARS_MAX + 1,
+  /** The same two for a request's label. */
+  LABEL_CHARS_MAX = 256,
+  LABEL_SIZE = 3 * LABEL_CHARS_MAX + 1,
   /** The size of an array that holds a sentence or two. */
   SENTENCE_SIZE = 512,
   REPLACEMENT_CHARACTER = 0xFFFD,
@@ -35,6 +38,9 @@ size_t utf8_decode(const char *bytes, size_t length, uint32_t *character);
 
 /** Adds one character. U+0000 takes the two bytes C0 80, so that it does not end the string. */
 void utf8_add(struct buffer *buffer, uint32_t character);
+
+/** Whether the text is UTF-8 of at most so many UTF-16 code units. */
+bool text_fits(const char *text, size_t chars_max);
 
 /** Whether the text is UTF-8 of 1 to NAME_CHARS_MAX characters. */
 bool text_is_name(const char *text);

@@ -7,6 +7,13 @@
 #include "base/text.h"
 #include "json/json.h"
 
+/** Whom a request is for. Texts that were not given are empty. */
+struct holder {
+  char user[NAME_SIZE];
+  char project[NAME_SIZE];
+  char label[LABEL_SIZE];
+};
+
 /** The request for one feature. Texts that were not given are empty. */
 struct wanted {
   char feature[NAME_SIZE];
@@ -17,6 +24,8 @@ struct wanted {
   int32_t count;
   /** Equal to `count` unless fewer will do. */
   int32_t count_min;
+  /** The same for all features of a request. */
+  struct holder holder;
 };
 
 /** A grant, a consumption or a borrow as a server states it. None of it is trusted. */
@@ -40,7 +49,7 @@ void offer_read(struct offer *offer, const struct json *object);
 /** A renewal concerns a held grant, and may exceed the licensed count. */
 enum claim_kind { CLAIM_GRANT, CLAIM_CONSUMPTION, CLAIM_BORROW, CLAIM_RENEWAL };
 
-struct use;
+struct tally;
 
 /** An offer with everything that it is checked against, except for the license. */
 struct claim {
@@ -49,8 +58,8 @@ struct claim {
   const struct offer *offer;
   /** The client's wall clock. */
   int64_t now_ms;
-  /** A list of what the client holds already. */
-  const struct use *held;
+  /** What the client holds already; NULL if that does not count. */
+  struct tally *held;
 };
 
 #endif

@@ -5,6 +5,7 @@
 #include "base/failure.h"
 #include "base/instant.h"
 #include "license/dates.h"
+#include "license/tally.h"
 
 /** The client's clock may be ahead of license time by this much. */
 #define CLOCK_AHEAD_MS_MAX (2 * DAY_MS)
@@ -89,14 +90,14 @@ static bool check_borrow(struct pool pool, const struct claim *claim, const stru
   return refuse(refusal, REFUSAL_BORROW, "The borrow limit for \"%s\" is %.0f.", use->feature, count_max);
 }
 
-static bool check_named_user(const struct json *terms, const struct use *use, struct refusal *refusal) {
+static bool check_named_user(const struct json *terms, const struct use *use, double sharers, struct refusal *refusal) {
   if (json_member(terms, "named") == NULL) return true;
   if (use->amount > 1) {
     return refuse(refusal, REFUSAL_COUNT, "\"%s\" allows one seat per named user; got %.0f.", use->feature,
                   use->amount);
   }
   double uses_max = json_number_or(terms, "sharersMax", INFINITY);
-  if (use_sharers(use->next, use) < uses_max) return true;
+  if (sharers <= uses_max) return true;
   return refuse(refusal, REFUSAL_COUNT, "\"%s\" allows %.0f checkouts per named user.", use->feature, uses_max);
 }
 
@@ -120,12 +121,11 @@ static double most_at_once(struct pool pool, const struct claim *claim) {
   return most;
 }
 
-/** `use` is the head of a list that continues with what the client holds. */
 static bool check_count(struct pool pool, const struct claim *claim, const struct use *use, struct refusal *refusal) {
-  if (!check_named_user(pool.parts->terms, use, refusal)) return false;
-  double total = use_total(use, use);
+  struct tallied tallied = tally_with(claim->held, use);
+  if (!check_named_user(pool.parts->terms, use, tallied.sharers, refusal)) return false;
   // A grant that only shares held seats adds none, even if a smaller license has fewer than are held.
-  double count = total == use_total(use->next, use) ? use->amount : total;
+  double count = tallied.added == 0 ? use->amount : tallied.seats;
   double licensed = most_at_once(pool, claim);
   if (count <= licensed) return true;
   return refuse(refusal, REFUSAL_COUNT, "The license limit for \"%s\" is %.0f; this client would hold %.0f.",
@@ -136,7 +136,6 @@ static bool check_source(const struct source *source, const struct claim *claim,
   struct pool pool = source->pool;
   if (claim->kind == CLAIM_RENEWAL) return check_expiry(pool, claim, refusal);
   struct use use = use_of(source, claim);
-  use.next = claim->held;
   return check_kind(pool.parts->terms, claim, refusal) && check_release(pool.parts->terms, claim, refusal) &&
          check_expiry(pool, claim, refusal) && check_borrow(pool, claim, &use, refusal) &&
          check_count(pool, claim, &use, refusal);

@@ -13,8 +13,9 @@ static unsigned shared_fields(const struct json *terms) {
 }
 
 static struct share share_of(const struct json *terms, const struct wanted *wanted) {
-  if (json_member(terms, "named") != NULL) return (struct share){.fields = BY_USER};
+  if (json_member(terms, "named") != NULL) return (struct share){.fields = BY_USER, .user = wanted->holder.user};
   struct share share = {.fields = shared_fields(terms), .sharers_max = json_number(terms, "sharersMax")};
+  if (share.fields & BY_USER) share.user = wanted->holder.user;
   if (share.fields & BY_DISPLAY) share.display = wanted->display;
   if (share.fields & BY_KEY) share.key = wanted->share_key;
   // A request that leaves out one of the fields shares with nobody.
@@ -40,43 +41,9 @@ bool use_is_same_pool(const struct use *one, const struct use *other) {
          one->period_ms == other->period_ms && version_is_same(one->version, other->version);
 }
 
-/** Seats of a pool that the license of `use` no longer has count against its next higher version. */
-static bool counts_against(const struct use *one, const struct use *use) {
+bool use_counts_against(const struct use *one, const struct use *use) {
   if (use_is_same_pool(one, use)) return true;
   return one->metered == NULL && use->metered == NULL && text_equal(one->feature, use->feature) &&
          version_is_below(one->version, use->version) &&
          (use->lower_version == NULL || version_is_below(use->lower_version, one->version));
-}
-
-static bool shares_with(const struct use *one, const struct use *other) {
-  const struct share *share = &one->share;
-  return share->fields != 0 && share->fields == other->share.fields && share->sharers_max == other->share.sharers_max &&
-         text_equal(share->display, other->share.display) && text_equal(share->key, other->share.key);
-}
-
-double use_sharers(const struct use *list, const struct use *use) {
-  double sharers = 0;
-  for (; list != NULL; list = list->next) sharers += shares_with(use, list) && counts_against(list, use);
-  return sharers;
-}
-
-/** Sharers form groups in the order of their amounts, and each group takes the seats of its first use. */
-static bool leads_a_group(const struct use *list, const struct use *one, const struct use *use) {
-  if (one->share.fields == 0) return true;
-  int64_t rank = 0;
-  bool is_earlier = true;
-  for (; list != NULL && (rank == 0 || one->share.sharers_max >= 1); list = list->next) {
-    if (list == one) is_earlier = false;
-    bool is_ahead = list->amount > one->amount || (is_earlier && list->amount == one->amount);
-    if (is_ahead && shares_with(one, list) && counts_against(list, use)) rank++;
-  }
-  return one->share.sharers_max >= 1 ? rank % (int64_t)one->share.sharers_max == 0 : rank == 0;
-}
-
-double use_total(const struct use *list, const struct use *use) {
-  double total = 0;
-  for (const struct use *one = list; one != NULL; one = one->next) {
-    if (counts_against(one, use) && leads_a_group(list, one, use)) total += one->amount;
-  }
-  return total;
 }

@@ -11,7 +11,8 @@
 struct share {
   /** One bit for each field of `sharedBy`; 0 if the seats are not shared. */
   unsigned fields;
-  /** NULL unless seats are shared by it. User and host are the same for all uses of a client. */
+  /** NULL unless seats are shared by it. The host is the same for all uses of a client. */
+  const char *user;
   const char *display;
   const char *key;
   /** 0 for any number. */
@@ -20,8 +21,6 @@ struct share {
 
 /** Its texts belong to the license and to the claim's request. */
 struct use {
-  /** For the lists that checks are given. */
-  const struct use *next;
   const char *feature;
   const char *version;
   /** As in `struct pool`. */
@@ -37,10 +36,7 @@ struct use use_of(const struct source *source, const struct claim *claim);
 
 bool use_is_same_pool(const struct use *one, const struct use *other);
 
-/** How many uses in the list share their seats with this one. */
-double use_sharers(const struct use *list, const struct use *use);
-
-/** The seats that a list takes from the pool of `use`. Shared seats count as their best packing. */
-double use_total(const struct use *list, const struct use *use);
+/** Seats of a pool that the license of `use` no longer has count against its next higher version. */
+bool use_counts_against(const struct use *one, const struct use *use);
 
 #endif

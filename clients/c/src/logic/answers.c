@@ -102,11 +102,13 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
     calls_repeat(calls, call);
   } else {
     call->deadline_ms = now_ms(calls) + call->timeout_ms;
+    call->waited_ms = greater(now_ms(calls) - call->queued_ms, 0);
   }
 }
 
 static void take_place(struct calls *calls, struct call *call, const struct json *place) {
-  call->stage = STAGE_QUEUED;
+  calls_note_queued(calls, call);
+  call->queued_ms = lesser(call->queued_ms, now_ms(calls));
   call->is_displaced = false;
   call->deadline_ms = greater(call_wait_until_ms(call), now_ms(calls)) + WAIT_GRACE_MS;
   call->position = (int32_t)lesser(greater(json_whole(place, "position"), 1), INT32_MAX);
@@ -124,6 +126,7 @@ static void take_denial(struct calls *calls, struct call *call, const struct jso
     call->stage = STAGE_POSTPONED;
     call->deadline_ms = opens_at_ms;
     call->position = 1;
+    call->queued_ms = lesser(call->queued_ms, now_ms(calls));
   } else {
     fail(&call->error, json_text(denial, "code"), "%s", json_text(denial, "message"));
     call->error.status = LIC_DENIED;
@@ -219,19 +222,25 @@ void answers_notice(struct calls *calls, const struct json *notice) {
   if (message_is(notice, "ended")) drop_ended(calls, json_list(notice, "grants"));
 }
 
-/** The first object of a list with this text, or NULL. */
-static const struct json *find_by_text(const struct json *list, const char *key, const char *text) {
-  for (size_t i = 0; i < list->count; i++) {
-    if (json_is(&list->items[i], key, text)) return &list->items[i];
+/** Gives each holding and each queued call its entries in the answer to a resume. Of several, the first counts. */
+static void note_listed(const struct calls *calls, const struct json *answer) {
+  const struct json *grants = json_list(answer, "grants");
+  const struct json *ended = json_list(answer, "ended");
+  const struct json *queue = json_list(answer, "queue");
+  for (size_t i = 0; i < grants->count; i++) {
+    struct holding *holding = holdings_find(calls->holdings, json_text(&grants->items[i], "id"));
+    struct call *call = calls_queued(calls, json_number(&grants->items[i], "checkoutSeq"));
+    if (holding != NULL && holding->listed == NULL) holding->listed = &grants->items[i];
+    if (call != NULL && call->listed_grant == NULL) call->listed_grant = &grants->items[i];
   }
-  return NULL;
-}
-
-static const struct json *find_by_seq(const struct json *list, double seq) {
-  for (size_t i = 0; i < list->count; i++) {
-    if (json_number(&list->items[i], "checkoutSeq") == seq) return &list->items[i];
+  for (size_t i = 0; i < ended->count; i++) {
+    struct holding *holding = holdings_find(calls->holdings, json_text(&ended->items[i], "grant"));
+    if (holding != NULL && holding->listed_end == NULL) holding->listed_end = &ended->items[i];
   }
-  return NULL;
+  for (size_t i = 0; i < queue->count; i++) {
+    struct call *call = calls_queued(calls, json_number(&queue->items[i], "checkoutSeq"));
+    if (call != NULL && call->listed_place == NULL) call->listed_place = &queue->items[i];
+  }
 }
 
 static bool has_same_seats(const struct json *grant, const struct offer *offer) {
@@ -239,10 +248,11 @@ static bool has_same_seats(const struct json *grant, const struct offer *offer) 
          version_is_same(json_text(grant, "version"), offer->version);
 }
 
-static void resume_holding(const struct calls *calls, struct holding *holding, const struct json *answer) {
-  const struct json *grant = find_by_text(json_list(answer, "grants"), "id", holding->id);
+static void resume_holding(const struct calls *calls, struct holding *holding) {
+  const struct json *grant = holding->listed;
+  const struct json *end = holding->listed_end;
+  holding->listed = holding->listed_end = NULL;
   if (grant == NULL || !has_same_seats(grant, &holding->offer)) {
-    const struct json *end = find_by_text(json_list(answer, "ended"), "grant", holding->id);
     holding_end(holding, json_text_or(end, "reason", "reclaimed"), NULL);
     holding->is_live = false;
     return;
@@ -259,8 +269,9 @@ static void resume_holding(const struct calls *calls, struct holding *holding, c
 }
 
 static void resume_queued(struct calls *calls, struct call *call, const struct json *answer) {
-  const struct json *grant = find_by_seq(json_list(answer, "grants"), call->checkout_seq);
-  const struct json *place = find_by_seq(json_list(answer, "queue"), call->checkout_seq);
+  const struct json *grant = call->listed_grant;
+  const struct json *place = call->listed_place;
+  call->listed_grant = call->listed_place = NULL;
   if (grant != NULL) {
     take_grants(calls, call, grant, answer);
   } else if (place != NULL) {
@@ -272,8 +283,9 @@ static void resume_queued(struct calls *calls, struct call *call, const struct j
 
 void answers_resumed(struct calls *calls, const struct json *answer) {
   holdings_begin_binding(calls->holdings);
+  note_listed(calls, answer);
   for (struct holding *holding = calls->holdings->first; holding != NULL; holding = holding->next) {
-    if (holding->is_live) resume_holding(calls, holding, answer);
+    if (holding->is_live) resume_holding(calls, holding);
   }
   // A call that is repeated moves to the end of the list, so its successor is read first.
   for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {

@@ -7,12 +7,13 @@ struct call *call_new(enum call_kind kind, size_t item_count) {
   if (call == NULL) return NULL;
   call->kind = kind;
   call->item_count = item_count;
-  call->timeout_ms = call->deadline_ms = NEVER_MS;
+  call->timeout_ms = call->deadline_ms = call->queued_ms = NEVER_MS;
   return call;
 }
 
 bool call_is_sessionless(const struct call *call) {
-  return call->kind == CALL_RETURN || call->kind == CALL_PRESENT || call->kind == CALL_STATUS;
+  return call->kind == CALL_RETURN || call->kind == CALL_PRESENT || call->kind == CALL_STATUS ||
+         call->kind == CALL_CONNECT;
 }
 
 bool call_takes(const struct call *call) {
@@ -23,32 +24,40 @@ bool call_releases(const struct call *call) { return !call_takes(call) && !call_
 
 int64_t call_wait_until_ms(const struct call *call) { return call->began_ms + call->wait_ms; }
 
+static bool is_listed(const struct calls *calls, const struct call *call) {
+  return call->previous != NULL || calls->first == call;
+}
+
+static void unlist(struct calls *calls, struct call *call) {
+  *(call->previous == NULL ? &calls->first : &call->previous->next) = call->next;
+  *(call->next == NULL ? &calls->last : &call->next->previous) = call->previous;
+  if (call->is_indexed) index_remove(&calls->queued, &call->indexed);
+  call->is_indexed = false;
+}
+
 static void free_unneeded(struct calls *calls, bool frees_all) {
-  for (struct call **at = &calls->first; *at != NULL;) {
-    struct call *call = *at;
-    if (frees_all || (call->stage == STAGE_DONE && !call->has_caller)) {
-      *at = call->next;
-      free(call->token);
-      free(call);
-    } else {
-      at = &call->next;
-    }
+  for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {
+    next = call->next;
+    if (!frees_all && (call->stage != STAGE_DONE || call->has_caller)) continue;
+    unlist(calls, call);
+    free(call->token);
+    free(call);
   }
 }
 
-void calls_free(struct calls *calls) { free_unneeded(calls, true); }
+void calls_free(struct calls *calls) {
+  free_unneeded(calls, true);
+  index_free(&calls->queued);
+}
 
 void calls_sweep(struct calls *calls) { free_unneeded(calls, false); }
 
-/** The call may be in the list already. */
 static void send_last(struct calls *calls, struct call *call) {
-  struct call **at = &calls->first;
-  for (; *at != NULL; at = &(*at)->next) {
-    if (*at == call) *at = call->next;
-    if (*at == NULL) break;
-  }
-  *at = call;
+  if (is_listed(calls, call)) unlist(calls, call);
+  *(calls->last == NULL ? &calls->first : &calls->last->next) = call;
+  call->previous = calls->last;
   call->next = NULL;
+  calls->last = call;
   call->stage = STAGE_UNSENT;
   call->is_displaced = false;
   call->deadline_ms = lesser(call->deadline_ms, calls->clock->now.monotonic_ms + call->timeout_ms);
@@ -66,6 +75,17 @@ void calls_repeat(struct calls *calls, struct call *call) {
   } else {
     send_last(calls, call);
   }
+}
+
+/** The number may be a server's, and so have any value. */
+static uint64_t hash_of(double seq) { return seq >= 0 && seq <= (double)JSON_WHOLE_MAX ? (uint64_t)seq : 0; }
+
+void calls_note_queued(struct calls *calls, struct call *call) {
+  call->stage = STAGE_QUEUED;
+  if (call->is_indexed) return;
+  call->is_indexed = true;
+  call->indexed.hash = hash_of(call->checkout_seq);
+  index_add(&calls->queued, &call->indexed);
 }
 
 void calls_finish(struct call *call) {
@@ -147,8 +167,10 @@ struct call *calls_first_in(const struct calls *calls, enum call_stage stage) {
 }
 
 struct call *calls_queued(const struct calls *calls, double seq) {
-  struct call *call = calls->first;
-  while (call != NULL && !(call->stage == STAGE_QUEUED && call->checkout_seq == seq)) call = call->next;
+  struct call *call = index_find(&calls->queued, hash_of(seq), NULL);
+  while (call != NULL && !(call->stage == STAGE_QUEUED && call->checkout_seq == seq)) {
+    call = index_find(&calls->queued, hash_of(seq), &call->indexed);
+  }
   return call;
 }
 

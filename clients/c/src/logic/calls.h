@@ -19,6 +19,8 @@ enum call_kind {
   CALL_RETURN,
   CALL_PRESENT,
   CALL_STATUS,
+  /** It is never sent, and ends once the client has a leader. */
+  CALL_CONNECT,
   CALL_CHECKIN,
   CALL_ACKNOWLEDGE,
   CALL_CANCEL,
@@ -56,6 +58,8 @@ struct request {
   /** 0 if it needs no session. */
   double seq;
   int64_t wait_ms;
+  /** The server supported labels when the request got its number. */
+  bool has_label;
   int64_t since_ms;
   /** 0 until the call is first sent. */
   double attempt;
@@ -65,7 +69,12 @@ struct request {
 
 /** The list of calls owns a call, and frees it once it is done and has no caller. Times are monotonic. */
 struct call {
+  /** By `checkout_seq`, from its entry into the queue until it is repeated or freed. */
+  struct index_entry indexed;
+  bool is_indexed;
   struct call *next;
+  /** NULL for the first call, and for one that is not in the list. */
+  struct call *previous;
   enum call_kind kind;
   enum call_stage stage;
   /** A thread of the product points to it. */
@@ -99,6 +108,13 @@ struct call {
   int ended_grants;
   /** In the queue; 0 before. */
   int32_t position;
+  /** When it first had to wait; NEVER_MS until then. */
+  int64_t queued_ms;
+  /** From then until its grant. */
+  int64_t waited_ms;
+  /** Only while the answer to a resume is read: its entry among the grants, and in the queue. */
+  const struct json *listed_grant;
+  const struct json *listed_place;
 
   /** The answer to a consumption. */
   struct origin origin;
@@ -131,6 +147,8 @@ struct calls {
   struct holdings *holdings;
   /** In the order in which they are sent, so those in flight are in the order of their numbers. */
   struct call *first;
+  struct call *last;
+  struct index queued;
 };
 
 void calls_free(struct calls *calls);
@@ -143,6 +161,9 @@ void calls_add(struct calls *calls, struct call *call);
 
 /** Sends a call again as a new request, after all others, unless it was abandoned. */
 void calls_repeat(struct calls *calls, struct call *call);
+
+/** The servers have queued the checkout. */
+void calls_note_queued(struct calls *calls, struct call *call);
 
 /** Ends a call that was answered. Unless it was abandoned, its result is what `error` says. */
 void calls_finish(struct call *call);

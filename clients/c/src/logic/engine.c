@@ -107,7 +107,9 @@ static void receive(struct engine *engine, struct link *link, const struct json 
   } else if (link == engine->session.link && link->dials == engine->link_dials) {
     int64_t waiting_since_ms = engine->session.waiting_since_ms;
     session_receive(&engine->session, message);
-    if (engine->session.waiting_since_ms != waiting_since_ms) servers_keep(&engine->servers, link);
+    // A connection that owes nothing has answered a probe.
+    bool has_answered = engine->session.waiting_since_ms != waiting_since_ms || waiting_since_ms == NEVER_MS;
+    if (has_answered) servers_keep(&engine->servers, link);
     if (engine->session.waiting_since_ms == NEVER_MS) engine->silence_ms = SILENCE_MS_MIN;
   }
 }
@@ -225,6 +227,7 @@ static bool has_reached_deadline(struct engine *engine, const struct call *call)
 
 static void review_call(struct engine *engine, struct call *call) {
   if (call->stage == STAGE_CHECKING) handover_try(&engine->calls, call);
+  if (call->kind == CALL_CONNECT && engine->watch.state == LIC_HEALTH_AVAILABLE) calls_finish(call);
   if (call->has_result) return;
   bool is_due = has_reached_deadline(engine, call);
   if (is_due && call->stage == STAGE_POSTPONED) {
@@ -289,12 +292,14 @@ static int64_t handshake_wait_ms(const struct engine *engine, bool is_urgent) {
 static int64_t latest_search_ms(const struct engine *engine) {
   int64_t now_ms = engine->clock->now.monotonic_ms;
   if (calls_are_pending(&engine->calls) || is_lost(engine) || engine->session.has_slept) return now_ms;
+  if (engine->watch.is_started) return now_ms;
   return greater(storm_delay_limit_ms(&engine->session), now_ms);
 }
 
 /** The first of these dials is due when the last tries begin, unless the search has only just begun. */
 static int64_t redials_since_ms(const struct engine *engine) {
   int64_t since_ms = greater(engine->search_from_ms, storm_last_tries_from_ms(&engine->session) - LOST_REDIAL_MS);
+  if (engine->watch.state == LIC_HEALTH_UNAVAILABLE) since_ms = lesser(since_ms, engine->watch.since_ms);
   return lesser(since_ms, engine->lost_since_ms);
 }
 
@@ -304,6 +309,7 @@ static struct search search_for(const struct engine *engine, bool is_urgent) {
       .is_patient = !is_urgent || engine->session.link != NULL,
       .handshake_wait_ms = handshake_wait_ms(engine, is_urgent),
       .redials_since_ms = redials_since_ms(engine),
+      .is_probing = engine->watch.is_started,
       .current = engine->session.link,
   };
 }
@@ -314,7 +320,7 @@ static void search(struct engine *engine) {
   struct link *link = session->link;
   bool is_leader = link != NULL && link->role != LINK_GIVEN_UP && link_is_in_control(link);
   bool is_served = is_leader && !clock_reached(engine->clock, overdue_at_ms(session));
-  if (is_served || !session_needs_server(session)) {
+  if (is_served || !(engine->watch.is_started || session_needs_server(session))) {
     if (is_served || link == NULL) engine->search_from_ms = NEVER_MS;
     servers_close_all_but(&engine->servers, link);
     return;
@@ -325,13 +331,19 @@ static void search(struct engine *engine) {
   }
   engine->search_from_ms = lesser(engine->search_from_ms, latest_search_ms(engine));
   if (!clock_reached(engine->clock, engine->search_from_ms)) return;
-  struct search how = search_for(engine, calls_are_urgent(&engine->calls));
+  struct search how = search_for(engine, calls_are_urgent(&engine->calls) || leader_watch_is_urgent(&engine->watch));
   servers_search(&engine->servers, &how);
+}
+
+static void watch_leader(struct engine *engine) {
+  if (leader_watch_probe(&engine->watch, &engine->servers)) engine->gave_up_ms = engine->clock->now.monotonic_ms;
+  leader_watch_update(&engine->watch, &engine->servers);
 }
 
 void engine_step(struct engine *engine) {
   notice_sleep(engine);
   second_dial_review(&engine->servers.second, engine->servers.links, engine->servers.count);
+  watch_leader(engine);
   choose_link(engine);
   servers_close_unlisted(&engine->servers, engine->session.link);
   review(engine);
@@ -347,6 +359,7 @@ void engine_step(struct engine *engine) {
 
 void engine_say_goodbye(struct engine *engine) {
   struct session *session = &engine->session;
+  engine->watch.is_started = false;
   for (struct call *call = engine->calls.first; call != NULL; call = call->next) {
     if (call->has_result || !call->has_caller || call_releases(call)) continue;
     fail(&call->error, "CLOSED", "The client is closed.");

@@ -6,6 +6,7 @@
 #include <stdbool.h>
 
 #include "logic/access.h"
+#include "logic/leader_watch.h"
 #include "logic/servers.h"
 #include "logic/session.h"
 
@@ -26,6 +27,7 @@ struct engine {
   struct holdings holdings;
   struct calls calls;
   struct session session;
+  struct leader_watch watch;
   /** The connection and the term that the session was last given. */
   unsigned link_dials;
   double term;

@@ -13,24 +13,27 @@ enum {
   SKEW_GRACE_MS = 5000,
 };
 
-/** All units that the client has used of one pool in one period. */
-struct units {
-  struct units *next;
-  struct use use;
-};
-
 void holdings_init(struct holdings *holdings, struct issuer *issuer, struct clock *clock) {
   *holdings = (struct holdings){.clock = clock, .issuer = issuer};
   holdings_begin_binding(holdings);
 }
 
+static void uncount(struct holding *holding) {
+  if (holding->counted != NULL) tally_remove(holding->counted, &holding->cover.terms.use);
+  holding->counted = NULL;
+}
+
 static void free_unneeded(struct holdings *holdings, bool frees_all) {
+  holdings->last = NULL;
   for (struct holding **at = &holdings->first; *at != NULL;) {
     struct holding *holding = *at;
     if (frees_all || (!holding->is_live && !holding->is_owned)) {
       *at = holding->next;
+      uncount(holding);
+      index_remove(&holdings->by_id, &holding->indexed);
       free(holding);
     } else {
+      holdings->last = holding;
       at = &holding->next;
     }
   }
@@ -38,11 +41,10 @@ static void free_unneeded(struct holdings *holdings, bool frees_all) {
 
 void holdings_free(struct holdings *holdings) {
   free_unneeded(holdings, true);
-  while (holdings->units != NULL) {
-    struct units *units = holdings->units;
-    holdings->units = units->next;
-    free(units);
-  }
+  index_free(&holdings->by_id);
+  tally_free(&holdings->own_seats);
+  tally_free(&holdings->users_seats);
+  tally_free(&holdings->units);
 }
 
 struct holding *holdings_add(struct holdings *holdings, const struct wanted *wanted, const struct json *grant,
@@ -63,16 +65,24 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
   };
   text_copy(holding->id, sizeof holding->id, json_text(grant, "id"));
   offer_read(&holding->offer, grant);
-  struct holding **end = &holdings->first;
-  while (*end != NULL) end = &(*end)->next;
-  *end = holding;
+  holding->indexed.hash = index_hash(0, holding->id);
+  index_add(&holdings->by_id, &holding->indexed);
+  *(holdings->last == NULL ? &holdings->first : &holdings->last->next) = holding;
+  holdings->last = holding;
   return holding;
 }
 
 struct holding *holdings_find(const struct holdings *holdings, const char *id) {
-  struct holding *holding = holdings->first;
-  while (holding != NULL && !(holding->is_live && text_equal(holding->id, id))) holding = holding->next;
+  uint64_t hash = index_hash(0, id);
+  struct holding *holding = index_find(&holdings->by_id, hash, NULL);
+  while (holding != NULL && !(holding->is_live && text_equal(holding->id, id))) {
+    holding = index_find(&holdings->by_id, hash, &holding->indexed);
+  }
   return holding;
+}
+
+static const struct lease *lease_of(const struct holding *holding) {
+  return holding->bound_lease == NULL ? &holding->lease : holding->bound_lease;
 }
 
 int64_t holdings_shortest_lease_ms(const struct holdings *holdings) {
@@ -86,7 +96,7 @@ int64_t holdings_shortest_lease_ms(const struct holdings *holdings) {
 int64_t holdings_extension_ms(const struct holdings *holdings) {
   int64_t least_ms = NEVER_MS;
   for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
-    if (holding->is_live) least_ms = lesser(least_ms, holding->lease.extension_ms);
+    if (holding->is_live) least_ms = lesser(least_ms, lease_of(holding)->extension_ms);
   }
   return least_ms == NEVER_MS ? 0 : least_ms;
 }
@@ -100,7 +110,10 @@ int64_t holdings_first_expiry_ms(const struct holdings *holdings) {
 }
 
 void holdings_begin_binding(struct holdings *holdings) {
-  holdings->binding++;
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (holding->bound_lease != NULL) holding->lease = holdings->lease;
+    holding->bound_lease = NULL;
+  }
   holdings->lease = (struct lease){.start_ms = LONG_AGO_MS};
 }
 
@@ -111,9 +124,6 @@ void holdings_confirm(struct holdings *holdings, struct instant sent, int64_t ex
   bool ends_skew = instant_is_skewed(holdings->clock->now, holdings->lease.clock_offset_ms);
   if (lease.start_ms <= holdings->lease.start_ms && !ends_skew) return;
   holdings->lease = lease;
-  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
-    if (holding->binding == holdings->binding) holding->lease = lease;
-  }
 }
 
 static bool is_held(const struct holding *holding) {
@@ -127,62 +137,54 @@ bool holdings_are_lost(const struct holdings *holdings) {
   return false;
 }
 
-/** Whether the issuer has passed the check for the grant, or is sure to. */
-static bool continues_here(const struct holdings *holdings, const struct holding *holding) {
-  return holding->binding == holdings->binding || license_names_server(holding->cover.license, holdings->issuer->key);
+static struct tally *tally_of(struct holdings *holdings, const struct holding *holding) {
+  return holding->wanted.holder.user[0] == '\0' ? &holdings->own_seats : &holdings->users_seats;
 }
 
 /**
- * Links what counts against the license. For a server of another triad, which is to continue `moved`, the grants count
- * again one by one, so that as many continue as it may grant.
+ * A grant counts if the issuer has passed the check for it, or is sure to. So at a server of another triad, the grants
+ * count again one by one, and as many continue as it may grant.
  */
-static const struct use *list_uses(struct holdings *holdings, const struct holding *moved) {
-  const struct use *list = NULL;
-  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
-    if (!is_held(holding) || holding == moved || (moved != NULL && !continues_here(holdings, holding))) continue;
-    holding->cover.terms.use.next = list;
-    list = &holding->cover.terms.use;
+static void recount(struct holdings *holdings, struct holding *holding) {
+  bool counts = is_held(holding) &&
+                (holding->bound_lease != NULL || license_names_server(holding->cover.license, holdings->issuer->key));
+  if (!counts) {
+    uncount(holding);
+  } else if (holding->counted == NULL) {
+    holding->counted = tally_add(tally_of(holdings, holding), &holding->cover.terms.use);
   }
-  for (struct units *units = holdings->units; units != NULL; units = units->next) {
-    units->use.next = list;
-    list = &units->use;
-  }
-  return list;
+}
+
+static void set_cover(struct holdings *holdings, struct holding *holding, const struct cover *cover) {
+  uncount(holding);
+  holding->cover = *cover;
+  recount(holdings, holding);
 }
 
 static void accept_cover(struct holdings *holdings, struct holding *holding, const struct cover *cover) {
-  holding->cover = *cover;
-  holding->binding = holdings->binding;
-  holding->lease = holdings->lease;
+  holding->bound_lease = &holdings->lease;
+  set_cover(holdings, holding, cover);
 }
 
 struct verdict holdings_check_grant(struct holdings *holdings, struct holding *holding) {
   struct claim claim = {CLAIM_GRANT, &holding->wanted, &holding->offer, holdings->clock->now.wall_ms,
-                        list_uses(holdings, NULL)};
+                        tally_of(holdings, holding)};
   struct verdict verdict = check_new(holdings->issuer, &holding->origin, &claim);
   if (verdict.kind == VERDICT_COVERED) accept_cover(holdings, holding, &verdict.cover);
-  return verdict;
-}
-
-static bool count_units(struct holdings *holdings, const struct use *use) {
-  struct units *units = holdings->units;
-  while (units != NULL && !use_is_same_pool(&units->use, use)) units = units->next;
-  if (units != NULL) {
-    units->use.amount += use->amount;
-    return true;
+  if (is_held(holding) && holding->counted == NULL) {
+    // There is no memory to count it, so it is checked again later.
+    holding->cover.license = NULL;
+    holding->bound_lease = NULL;
+    verdict.kind = VERDICT_PENDING;
   }
-  units = malloc(sizeof *units);
-  if (units == NULL) return false;
-  *units = (struct units){holdings->units, *use};
-  holdings->units = units;
-  return true;
+  return verdict;
 }
 
 struct verdict holdings_check_units(struct holdings *holdings, const struct wanted *wanted, const struct offer *offer,
                                     struct origin *origin) {
-  struct claim claim = {CLAIM_CONSUMPTION, wanted, offer, holdings->clock->now.wall_ms, list_uses(holdings, NULL)};
+  struct claim claim = {CLAIM_CONSUMPTION, wanted, offer, holdings->clock->now.wall_ms, &holdings->units};
   struct verdict verdict = check_new(holdings->issuer, origin, &claim);
-  if (verdict.kind == VERDICT_COVERED && !count_units(holdings, &verdict.cover.terms.use))
+  if (verdict.kind == VERDICT_COVERED && tally_add(&holdings->units, &verdict.cover.terms.use) == NULL)
     verdict.kind = VERDICT_PENDING;
   return verdict;
 }
@@ -190,8 +192,11 @@ struct verdict holdings_check_units(struct holdings *holdings, const struct want
 static struct verdict check_again(struct holdings *holdings, struct holding *holding, struct origin *origin) {
   bool is_same_triad = license_names_server(holding->cover.license, holdings->issuer->key);
   struct claim claim = {CLAIM_GRANT, &holding->wanted, &holding->offer, holdings->clock->now.wall_ms,
-                        is_same_triad ? NULL : list_uses(holdings, holding)};
-  return check_held(holdings->issuer, origin, &claim, &holding->cover);
+                        is_same_triad ? NULL : tally_of(holdings, holding)};
+  if (!is_same_triad) uncount(holding);
+  struct verdict verdict = check_held(holdings->issuer, origin, &claim, &holding->cover);
+  recount(holdings, holding);
+  return verdict;
 }
 
 /** Checks a grant against the new server after a resume. */
@@ -215,7 +220,7 @@ static void renew(struct holdings *holdings, struct holding *holding) {
   bool is_fetched = origin_fetch(&renewal->origin, holdings->issuer);
   if (is_fetched) {
     struct verdict verdict = check_again(holdings, holding, &renewal->origin);
-    if (verdict.kind == VERDICT_COVERED) holding->cover = verdict.cover;
+    if (verdict.kind == VERDICT_COVERED) set_cover(holdings, holding, &verdict.cover);
   }
   if (!clock_reached_wall(clock, holding->cover.terms.valid_until_ms)) return;
   if (is_fetched || clock_reached(clock, renewal->asked_ms + RENEWAL_WAIT_MS)) {
@@ -224,8 +229,9 @@ static void renew(struct holdings *holdings, struct holding *holding) {
 }
 
 void holdings_review(struct holdings *holdings) {
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) recount(holdings, holding);
   for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
-    if (is_held(holding) && holding->binding != holdings->binding) follow_server(holdings, holding);
+    if (is_held(holding) && holding->bound_lease == NULL) follow_server(holdings, holding);
     if (is_held(holding)) renew(holdings, holding);
   }
   free_unneeded(holdings, false);
@@ -233,6 +239,7 @@ void holdings_review(struct holdings *holdings) {
 
 void holding_end(struct holding *holding, const char *reason, const char *note) {
   if (holding_has_ended(holding)) return;
+  uncount(holding);
   text_format(holding->end_reason, sizeof holding->end_reason, "%s", reason[0] == '\0' ? "revoked" : reason);
   text_format(holding->end_note, sizeof holding->end_note, "%s", note == NULL ? "" : note);
 }
@@ -244,8 +251,9 @@ bool holding_ended_by_accident(const struct holding *holding) {
 }
 
 struct term holding_term(const struct holding *holding) {
-  return (struct term){holding->lease.start_ms + holding->lease_ms, holding->cover.terms.valid_until_ms,
-                       holding->lease.clock_offset_ms};
+  const struct lease *lease = lease_of(holding);
+  return (struct term){lease->start_ms + holding->lease_ms, holding->cover.terms.valid_until_ms,
+                       lease->clock_offset_ms};
 }
 
 bool term_lasts(struct term term, struct instant now) {

@@ -4,6 +4,7 @@
 
 #include <stdbool.h>
 
+#include "license/tally.h"
 #include "logic/checks.h"
 
 enum { REASON_SIZE = 64 };
@@ -28,6 +29,8 @@ struct renewal {
 
 /** One grant. It is freed once it is neither live nor owned. */
 struct holding {
+  /** By its id. */
+  struct index_entry indexed;
   struct holding *next;
   /** The servers may still count it. */
   bool is_live;
@@ -44,12 +47,17 @@ struct holding {
   struct origin origin;
   struct cover cover;
   struct renewal renewal;
+  /** Where the use of `cover` is counted; NULL while it is not. */
+  struct tally_entry *counted;
   int64_t lease_ms;
+  /** The lease of the current binding if that extends the grant. Otherwise it is NULL, and `lease` applies. */
+  const struct lease *bound_lease;
   struct lease lease;
   /** When the clocks were first seen skewed from the lease, monotonic; NEVER_MS while they are not. */
   int64_t skewed_since_ms;
-  /** The binding whose server has passed the check for this grant. Only that server extends its lease. */
-  unsigned binding;
+  /** Only while the answer to a resume is read: its entry among the grants, and among those that have ended. */
+  const struct json *listed;
+  const struct json *listed_end;
   /** Monotonic; LONG_AGO_MS if the product reports no activity. */
   int64_t active_at_ms;
   /** Empty until it has ended. Then neither text changes again. */
@@ -61,16 +69,17 @@ struct holding {
   bool awaits_product;
 };
 
-struct units;
-
 struct holdings {
   struct clock *clock;
   struct issuer *issuer;
   /** The oldest first. */
   struct holding *first;
-  struct units *units;
-  /** Counts the bindings of sessions. */
-  unsigned binding;
+  struct holding *last;
+  struct index by_id;
+  /** Grants with a user count apart, since the servers may know the session under a name that any of them equals. */
+  struct tally own_seats;
+  struct tally users_seats;
+  struct tally units;
   /** What the server of the current binding has confirmed. */
   struct lease lease;
 };

@@ -34,7 +34,7 @@ static void send_frame(struct link *link, enum frame_kind kind, const char *payl
 }
 
 void link_init(struct link *link, struct clock *clock) {
-  *link = (struct link){.clock = clock, .resolved_ms = LONG_AGO_MS, .dialled_ms = LONG_AGO_MS};
+  *link = (struct link){.clock = clock, .resolved_ms = LONG_AGO_MS, .dialled_ms = LONG_AGO_MS, .probed_ms = NEVER_MS};
   link_forgive(link);
 }
 
@@ -165,6 +165,13 @@ static bool has_frame(struct link *link, int *kind, size_t *length) {
   return link_is_open(link) && link->inbox.length - HEADER_BYTES >= *length;
 }
 
+static void note_message(struct link *link) {
+  link->has_spoken = true;
+  link->is_silent = false;
+  link->heard_ms = link->clock->now.monotonic_ms;
+  link->probed_ms = NEVER_MS;
+}
+
 bool link_next_message(struct link *link, struct json *message) {
   int kind = 0;
   size_t length = 0;
@@ -173,8 +180,10 @@ bool link_next_message(struct link *link, struct json *message) {
     buffer_drop(&link->inbox, HEADER_BYTES + length);
     // A welcome can take megabytes, which an idle client should not keep.
     if (link->inbox.length == 0) buffer_free(&link->inbox);
-    link->has_spoken = link->has_spoken || has_message;
-    if (has_message) return true;
+    if (has_message) {
+      note_message(link);
+      return true;
+    }
     if (kind == FRAME_TEXT) fail_for_protocol(link);
     // Anything that is on its way answers a ping.
     if (kind == FRAME_PING && link->outbox.length == 0) send_frame(link, FRAME_PONG, "", 0);
@@ -227,6 +236,7 @@ static void trust_server(struct link *link, const struct json *welcome, const st
       .spread_over_ms = json_whole(settings, "spreadOverMs"),
   };
   text_copy(link->view.key, sizeof link->view.key, json_text(json_member(welcome, "server"), "key"));
+  text_copy(link->view.name, sizeof link->view.name, json_text(json_member(welcome, "server"), "name"));
   link_update_view(link, welcome);
   link_forgive(link);
   enter(link, LINK_TRUSTED, NEVER_MS);
@@ -261,4 +271,6 @@ void link_update_view(struct link *link, const struct json *message) {
   link->view.term = json_number(message, "term");
   link->view.relays = json_is_true(message, "relays");
   link->view.is_avoided = json_is_true(message, "avoid");
+  link->view.has_holder_fields = json_is_true(message, "holderFields");
+  text_copy(link->view.leader_name, NAME_SIZE, json_text(json_member(message, "control"), "name"));
 }

@@ -47,6 +47,9 @@ enum link_role {
 /** What a trusted server has said in its welcome, and in `control` messages since. */
 struct server_view {
   char key[IDENTITY_KEY_SIZE];
+  char name[NAME_SIZE];
+  /** Of the leader that it knows; empty if none. */
+  char leader_name[NAME_SIZE];
   const struct license *license;
   int64_t repeat_after_ms;
   int64_t lease_ms;
@@ -56,6 +59,8 @@ struct server_view {
   double term;
   bool relays;
   bool is_avoided;
+  /** It honors a request's user, project and label. */
+  bool has_holder_fields;
 };
 
 /** Why the last connection failed. The code is empty if it has not. */
@@ -93,6 +98,12 @@ struct link {
   bool has_carried_session;
   /** The connection has brought a message of the protocol. */
   bool has_spoken;
+  /** When its last message arrived. */
+  int64_t heard_ms;
+  /** When a probe was sent that no message has followed; NEVER_MS if there is none. */
+  int64_t probed_ms;
+  /** No message has arrived since an overdue answer made the client reconnect. */
+  bool is_silent;
   /** The hello had the field `process`, so the server may ask about other processes. */
   bool has_named_process;
   /** The last session whose first request this connection has carried; empty if none. */

@@ -39,6 +39,13 @@ static void put_wanted(struct buffer *out, const struct wanted *wanted, enum cal
   if (kind == CALL_CHECKOUT) json_put_optional_text(out, "shareKey", wanted->share_key);
 }
 
+static void put_holder(struct buffer *out, const struct call *call) {
+  const struct holder *holder = &call->items[0].wanted.holder;
+  json_put_optional_text(out, "user", holder->user);
+  json_put_optional_text(out, "project", holder->project);
+  if (call->request.has_label) json_put_optional_text(out, "label", holder->label);
+}
+
 static void put_checkout(struct buffer *out, const struct session *session, const struct call *call) {
   if (call->request.wait_ms > 0) json_put_whole(out, "waitMs", call->request.wait_ms);
   json_put_optional_text(out, "booking", session->identity.booking);
@@ -89,6 +96,7 @@ static void put_fields(struct buffer *out, const struct session *session, const 
       json_put_number(out, "checkoutSeq", call->checkout_seq);
       break;
     case CALL_STATUS:
+    case CALL_CONNECT:
     case CALL_GOODBYE:
       break;
   }
@@ -105,6 +113,7 @@ struct buffer requests_call(const struct session *session, const struct call *ca
   json_put_number(&out, "id", call->request.sent.number);
   if (!call_is_sessionless(call)) put_session(&out, session, &call->request, awaited);
   if (call_takes(call)) put_wanted(&out, &call->items[0].wanted, call->kind);
+  if (call_takes(call)) put_holder(&out, call);
   put_fields(&out, session, call);
   json_close(&out, '}');
   return out;
@@ -142,6 +151,15 @@ struct buffer requests_heartbeat(const struct session *session) {
   json_put_number(&out, "epoch", session->state.epoch);
   json_put_number(&out, "number", session->heartbeat.number);
   put_idle(&out, session);
+  json_close(&out, '}');
+  return out;
+}
+
+struct buffer requests_probe(void) {
+  struct buffer out = begin("heartbeat");
+  json_put_text(&out, "session", "AAAAAAAAAAAAAAAAAAAAAA");
+  json_put_number(&out, "epoch", 1);
+  json_put_number(&out, "number", INT32_MAX);
   json_close(&out, '}');
   return out;
 }

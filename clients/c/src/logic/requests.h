@@ -12,4 +12,7 @@ struct buffer requests_resume(const struct session *session);
 
 struct buffer requests_heartbeat(const struct session *session);
 
+/** A heartbeat of no session, which any server refuses (docs/reference/protocol.md, Probing a connection). */
+struct buffer requests_probe(void);
+
 #endif

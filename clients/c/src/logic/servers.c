@@ -75,6 +75,7 @@ void servers_give_up(struct servers *servers, struct link *silent) {
     return;
   }
   silent->role = LINK_GIVEN_UP;
+  silent->is_silent = true;
   fresh->address = silent->address;
   fresh->is_leaders = silent->is_leaders;
   // The count of dials selects one of the host's IP addresses, and must not go back.
@@ -214,7 +215,7 @@ static void replace_unused_connections(struct servers *servers, const struct sea
 
 void servers_search(struct servers *servers, const struct search *search) {
   replace_silent_dials(servers, search);
-  replace_unused_connections(servers, search);
+  if (!search->is_probing) replace_unused_connections(servers, search);
   struct link *next = NULL;
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (link->stage != LINK_CLOSED || !servers_list(servers, link)) continue;

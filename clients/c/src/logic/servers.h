@@ -55,6 +55,8 @@ struct search {
   int64_t handshake_wait_ms;
   /** From then on, each address is dialled at least every 10 s, since a seat is lost or will be soon. */
   int64_t redials_since_ms;
+  /** Probes show whether an unused connection has died. */
+  bool is_probing;
   /** The session's link, or NULL. */
   const struct link *current;
 };

@@ -1,5 +1,6 @@
 #include "logic/session.h"
 
+#include "base/failure.h"
 #include "logic/answers.h"
 #include "logic/requests.h"
 
@@ -61,7 +62,7 @@ static void take_off(struct session *session, struct call *call) {
   struct session_state *state = &session->state;
   int64_t now_ms = session->clock->now.monotonic_ms;
   call->stage = STAGE_IN_FLIGHT;
-  call->request = (struct request){.since_ms = now_ms};
+  call->request = (struct request){.has_label = session->link->view.has_holder_fields, .since_ms = now_ms};
   if (call_is_sessionless(call)) return;
   if (state->last_seq == 0) {
     crypto_random_id(state->id, sizeof state->id);
@@ -100,15 +101,32 @@ static void send_copy(struct session *session, struct call *call, double awaited
   send_message(session, &message);
 }
 
+/** A server without these fields would book the request under the session's names. */
+static bool needs_upgrade(const struct session *session, const struct call *call) {
+  if (!call_takes(call) || session->link->view.has_holder_fields) return false;
+  const struct holder *holder = &call->items[0].wanted.holder;
+  return holder->user[0] != '\0' || holder->project[0] != '\0';
+}
+
+static void fail_for_upgrade(struct session *session, struct call *call) {
+  fail(&call->error, "UPGRADE_REQUIRED",
+       "The license servers do not support a user or project for each request. Ask the administrator to upgrade the "
+       "servers and finalize the upgrade.");
+  calls_abandon(session->calls, call);
+  clock_step_again(session->clock);
+}
+
 /** Repeats come before new requests, and both in the order of their numbers (guarantee I5 Exactly once). */
 static void send_requests(struct session *session) {
   struct flight flight = {0};
   for (struct call *call = session->calls->first; call != NULL; call = call->next) {
-    if (call->stage == STAGE_UNSENT) {
+    if (call->stage == STAGE_UNSENT && call->kind != CALL_CONNECT) {
       bool must_wait = call_is_sessionless(call) ? awaits_its_subject(session, call) : flight.is_closed;
       if (must_wait || flight.count >= REQUESTS_IN_FLIGHT_MAX) continue;
       if (session->state.epoch == 0 && call_releases(call)) {
         calls_finish(call);
+      } else if (needs_upgrade(session, call)) {
+        fail_for_upgrade(session, call);
       } else {
         take_off(session, call);
       }

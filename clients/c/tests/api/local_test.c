@@ -60,6 +60,30 @@ static void threads_and_clients_share_the_count(lic_client *const *clients, int6
   for (size_t i = 0; i < THREADS; i++) thread_join(&workers[i].thread);
 }
 
+static void check_in_when_queued(void *seat, int32_t position) {
+  CHECK(position == 1);
+  lic_checkin(seat);
+}
+
+static void a_wait_for_a_local_seat_is_measured(lic_client *client, lic_seat *all) {
+  lic_request request = request_for("solve");
+  request.wait_ms = 600000;
+  request.on_queued = check_in_when_queued;
+  request.context = all;
+  request.user = "bob";
+  CHECK(lic_seat_waited_ms(all) == 0);
+  lic_seat *seat = take(client, &request);
+  CHECK(lic_seat_waited_ms(seat) > 0);
+  lic_checkin(seat);
+}
+
+static void connecting_starts_no_trial(lic_client *client) {
+  char server[LIC_NAME_SIZE];
+  lic_error error;
+  CHECK_FOR(error.message, lic_connect(client, NULL, &error) == LIC_OK && !file_exists(STORE));
+  CHECK(lic_health(client, server, &error) == LIC_HEALTH_AVAILABLE && server[0] == '\0' && error.status == LIC_OK);
+}
+
 struct buffer read_trial(void) {
   struct buffer trial = {0};
   const char *path = getenv("LIC_TRIAL");
@@ -73,13 +97,14 @@ void test_trial(void) {
   lic_options options = {.trial = trial.bytes, .license_store = STORE};
   lic_client *clients[CLIENTS] = {open_local(options), open_local(options)};
   buffer_free(&trial);
+  connecting_starts_no_trial(clients[0]);
   lic_request all = request_for("solve");
   all.count = TRIAL_SEATS;
   lic_seat *seat = take(clients[0], &all);
   int64_t expires_at_ms = lic_seat_expires_at_ms(seat);
   CHECK(text_equal(lic_seat_source(seat), "trial") && expires_at_ms > system_now().wall_ms);
   expect_no_seats(clients[1], "solve");
-  lic_checkin(seat);
+  a_wait_for_a_local_seat_is_measured(clients[1], seat);
   threads_and_clients_share_the_count(clients, expires_at_ms);
   for (size_t i = 0; i < CLIENTS; i++) lic_close(clients[i]);
 }

@@ -26,6 +26,7 @@ static void work(void *argument) {
     CHECK(lic_consume(worker->client, &render, &used.known, NULL) == LIC_OK && used.known.count == 1 &&
           used.added == 0);
     lic_seat_active(worker->shared);
+    CHECK(lic_connect(worker->client, NULL, NULL) == LIC_OK && lic_is_ready(worker->client));
     CHECK(lic_holds(seat) && lic_holds(worker->shared) && lic_seat_end_reason(seat) == NULL);
     lic_checkin(seat);
   }
@@ -78,6 +79,8 @@ static void check_in_when_ended(void *argument, lic_seat *seat, lic_state state)
   lic_request request = request_for("many");
   CHECK(text_equal(lic_seat_end_reason(seat), "idle") && !lic_holds(seat));
   CHECK(lic_checkout(worker->client, &request, &worker->shared, NULL) == LIC_INVALID);
+  CHECK(lic_health(worker->client, NULL, NULL) != LIC_HEALTH_CLOSED);
+  CHECK(lic_seat_check(seat, &worker->error) == LIC_SEAT_LOST && text_equal(worker->error.reason, "idle"));
   lic_checkin(seat);
   signal_raise(worker->signal);
 }

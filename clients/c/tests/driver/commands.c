@@ -83,6 +83,9 @@ static lic_request request_of(const struct json *fields) {
       .count_min = (int32_t)json_number(fields, "countMin"),
       .borrow_file = optional(fields, "file"),
       .borrow_ms = json_whole(fields, "forMs"),
+      .user = optional(fields, "user"),
+      .project = optional(fields, "project"),
+      .label = optional(fields, "label"),
   };
 }
 
@@ -114,6 +117,9 @@ static lic_request seat_request(const struct command *command, const struct json
   lic_request request = request_of(fields);
   request.wait_ms = (int32_t)json_number(&command->fields, "waitMs");
   request.borrow_file = json_text_or(&command->fields, "orBorrowed", request.borrow_file);
+  request.user = optional(&command->fields, "user");
+  request.project = optional(&command->fields, "project");
+  request.label = optional(&command->fields, "label");
   request.canceller = command->canceller;
   request.on_queued = print_position;
   request.on_change = print_change;
@@ -276,7 +282,7 @@ static const char *known_fields(const struct json *fields) {
       {"open",
        "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy "
        "activation activationProxy" TRUST_FIELDS},
-      {"checkout", "id do client requests waitMs orBorrowed"},
+      {"checkout", "id do client requests waitMs orBorrowed user project label"},
       {"features", "id do client"},
       {"install", "id do client text"},
       {"activate", "id do client key"},
@@ -290,7 +296,7 @@ static const char *known_fields(const struct json *fields) {
       {"holds", "id do seat"},
       {"active", "id do seat"},
       {"checkin", "id do seat"},
-      {"consume", "id do client feature version releasedAt count countMin"},
+      {"consume", "id do client feature version releasedAt count countMin user project label"},
       {"borrow", "id do client file feature version releasedAt count forMs"},
       {"openBorrow", "id do seat file feature version releasedAt host" TRUST_FIELDS},
       {"return", "id do client file"},

@@ -70,8 +70,11 @@ static void fuzz_terms(const struct buffer *input) {
     struct covered covered[2];
     struct refusal refusal;
     if (!coverage_check(&entitlements, &claim, &covered[0], &refusal)) continue;
-    claim.held = &covered[0].use;
+    struct tally held = {0};
+    tally_add(&held, &covered[0].use);
+    claim.held = &held;
     coverage_check(&entitlements, &claim, &covered[1], &refusal);
+    tally_free(&held);
   }
   entitlements_free(&entitlements);
   json_free(&files);

@@ -10,6 +10,13 @@ enum { FILE_BYTES_MAX = 16 * 1024 * 1024, STEPS_AT_ONCE_MAX = 1000 };
 
 struct world world;
 
+static void check_sources(void) {
+  const struct worker_thread *worker = &world.client->health.worker;
+  if (!worker->has_thread || !worker->job.is_due(world.client)) return;
+  worker->job.work(world.client);
+  clock_step_again(&world.client->clock);
+}
+
 static void settle(void) {
   int steps = 0;
   client_lock(world.client);
@@ -17,6 +24,7 @@ static void settle(void) {
     REQUIRE(steps++ < STEPS_AT_ONCE_MAX);
     client_step(world.client);
     if (!disk_is_idle(world.client, NULL)) disk_work(world.client);
+    check_sources();
     product_take_results();
     callbacks_announce(world.client);
     servers_act();
@@ -84,11 +92,13 @@ static void play_step(const struct json *step) {
       {"answer", "do server t message", play_answer},
       {"send", "do link message", servers_send},
       {"reset", "do server", servers_reset},
-      {"call", "do call as seat feature version releasedAt count waitMs", product_call},
+      {"call", "do call as seat feature version releasedAt count waitMs user project label", product_call},
       {"expect", "do pattern withinMs as", play_expect},
       {"wait", "do ms without", play_wait},
       {"jump", "do monotonicMs wallMs", play_jump},
       {"holds", "do seat is", product_ask_holds},
+      {"health", "do state server code", product_ask_health},
+      {"waited", "do seat ms", product_ask_waited},
       {"store", "do content", play_store},
       {0},
   };

@@ -81,6 +81,7 @@ static void begin(struct use_of_client *use, enum call_kind kind, lic_request *r
   use->seat = seat_new(world.client, request, &error);
   use->call = waiting_new_call(world.client, kind, 1, &error);
   REQUIRE(use->call != NULL && arguments_read_wanted(&use->call->items[0].wanted, request, &error));
+  REQUIRE(arguments_read_holder(&use->call->items[0].wanted.holder, request, &error));
   use->call->wait_ms = request->wait_ms;
   use->call->has_caller = true;
   engine_begin(&world.client->triads->engine, use->call);
@@ -98,11 +99,18 @@ static void call_by_name(const struct json *step) {
       .count = (int32_t)json_whole(step, "count"),
       .wait_ms = (int32_t)json_whole(step, "waitMs"),
       .borrow_file = BORROW_FILE,
+      .user = json_text_or(step, "user", NULL),
+      .project = json_text_or(step, "project", NULL),
+      .label = json_text_or(step, "label", NULL),
   };
   if (json_is(step, "call", "openBorrow")) {
     lic_error error;
     lic_open_borrow(world.client, &request, &use->seat, &error);
     observe_result(use, &error);
+  } else if (json_is(step, "call", "connect")) {
+    // It begins the watch, as lic_connect() does.
+    lic_health(world.client, NULL, NULL);
+    begin(use, CALL_CONNECT, &request);
   } else if (json_is(step, "call", "features")) {
     begin(use, CALL_STATUS, &request);
   } else {
@@ -129,7 +137,24 @@ void product_call(const struct json *step) {
 }
 
 void product_ask_holds(const struct json *step) {
-  REQUIRE(lic_holds(named_in(step)->seat) == json_is_true(step, "is"));
+  const lic_seat *seat = named_in(step)->seat;
+  lic_error error;
+  REQUIRE(lic_holds(seat) == json_is_true(step, "is"));
+  REQUIRE(lic_seat_check(seat, &error) == (json_is_true(step, "is") ? LIC_OK : LIC_SEAT_LOST));
+  if (lic_seat_state(seat) == LIC_LOST) REQUIRE(text_equal(error.reason, "lost"));
+}
+
+void product_ask_health(const struct json *step) {
+  static const char *const names[] = {"connecting", "available", "reconnecting", "unavailable", "closed"};
+  char server[LIC_NAME_SIZE];
+  lic_error error;
+  REQUIRE(json_is(step, "state", names[lic_health(world.client, server, &error)]));
+  REQUIRE(text_equal(server, json_text(step, "server")) && text_equal(error.code, json_text(step, "code")));
+  REQUIRE(lic_is_ready(world.client) == text_is_among(json_text(step, "state"), "available reconnecting"));
+}
+
+void product_ask_waited(const struct json *step) {
+  REQUIRE(lic_seat_waited_ms(named_in(step)->seat) == json_whole(step, "ms"));
 }
 
 void product_take_results(void) {
@@ -139,6 +164,7 @@ void product_take_results(void) {
     observe_result(use, &call->error);
     if (call->kind == CALL_CHECKOUT && call->error.status == LIC_OK) {
       use->seat->triad = world.client->triads;
+      use->seat->waited_ms = call->waited_ms;
       seat_open_granted(use->seat, world.client, call->items[0].holding);
     } else {
       free(use->seat);

@@ -79,6 +79,8 @@ void product_open(void);
 void product_close(void);
 void product_call(const struct json *step);
 void product_ask_holds(const struct json *step);
+void product_ask_health(const struct json *step);
+void product_ask_waited(const struct json *step);
 void product_take_results(void);
 
 #endif

@@ -7,8 +7,7 @@ struct instant __wrap_system_now(void) {
 
 /** These threads would release their references when they end. */
 void __wrap_thread_join(struct thread *thread) {
-  if (thread == &world.client->callbacks.thread || thread == &world.client->disk.writer.thread)
-    client_release(world.client);
+  if (thread != &world.client->thread) client_release(world.client);
 }
 
 bool __wrap_thread_start(struct thread *thread, void (*run)(void *argument), void *argument) {

@@ -55,6 +55,10 @@ static void refuses_requests(lic_client *client) {
       {"count", {.size = size, .feature = "solve", .count = 1000001}},
       {"count_min", {.size = size, .feature = "solve", .count = 2, .count_min = 3}},
       {"wait_ms", {.size = size, .feature = "solve", .wait_ms = 86400001}},
+      {"user", {.size = size, .feature = "solve", .user = ""}},
+      {"user", {.size = size, .feature = "solve", .user = long_name}},
+      {"project", {.size = size, .feature = "solve", .project = ""}},
+      {"label", {.size = size, .feature = "solve", .label = "\xE4"}},
   };
   for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
     lic_seat *seat = NULL;
@@ -80,6 +84,36 @@ static void refuses_combinations(lic_client *client) {
   lic_return_borrow(client, NULL, &error);
   check_refused(&error, "borrow_file");
   CHECK(lic_checkout(NULL, two, seats, NULL) == LIC_INVALID && !lic_holds(NULL));
+}
+
+static void limits_a_label(lic_client *client) {
+  char label[LABEL_CHARS_MAX + 2] = "";
+  memset(label, 'a', LABEL_CHARS_MAX + 1);
+  lic_request request = {.size = sizeof request, .feature = "render", .label = label};
+  lic_error error;
+  lic_consume(client, &request, NULL, &error);
+  check_refused(&error, "label");
+  request.label = label + 1;
+  CHECK(lic_consume(client, &request, NULL, NULL) == LIC_UNAVAILABLE);
+}
+
+static void takes_one_holder_for_all_features(lic_client *client) {
+  lic_request two[2] = {{.size = sizeof *two, .feature = "solve"}, {.size = sizeof *two, .feature = "mesh"}};
+  lic_seat *seats[2];
+  lic_error error;
+  two[1].user = "bob";
+  lic_checkout_all(client, two, 2, seats, &error);
+  check_refused(&error, "user");
+  two[0].user = "bob";
+  two[0].project = "apollo";
+  CHECK(lic_checkout_all(client, two, 2, seats, NULL) == LIC_UNAVAILABLE);
+}
+
+/** What follows the struct of an earlier header is no user. */
+static void takes_requests_without_holders(lic_client *client) {
+  lic_request request = {.size = offsetof(lic_request, user), .feature = "solve", .user = ""};
+  lic_seat *seat = NULL;
+  CHECK(lic_checkout(client, &request, &seat, NULL) == LIC_UNAVAILABLE);
 }
 
 /** AddressSanitizer would report a read beyond the short structs. */
@@ -121,6 +155,9 @@ void test_arguments(void) {
   refuses_options();
   refuses_requests(client);
   refuses_combinations(client);
+  limits_a_label(client);
+  takes_one_holder_for_all_features(client);
+  takes_requests_without_holders(client);
   takes_smaller_structs(client);
   takes_larger_structs_whose_new_members_are_zero(client);
   lic_close(client);

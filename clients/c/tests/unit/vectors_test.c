@@ -3,6 +3,7 @@
 #include "base/instant.h"
 #include "check.h"
 #include "license/dates.h"
+#include "license/tally.h"
 #include "license/token.h"
 #include "unit.h"
 
@@ -10,7 +11,7 @@
 struct step {
   struct wanted wanted;
   struct covered covered;
-  bool is_held;
+  struct tally_entry *counted;
 };
 
 static void read_wanted(struct wanted *wanted, const struct json *request) {
@@ -19,6 +20,7 @@ static void read_wanted(struct wanted *wanted, const struct json *request) {
   text_copy(wanted->released_at, NAME_SIZE, json_text(request, "releasedAt"));
   text_copy(wanted->display, NAME_SIZE, json_text(request, "display"));
   text_copy(wanted->share_key, NAME_SIZE, json_text(request, "shareKey"));
+  text_copy(wanted->holder.user, NAME_SIZE, json_text(request, "user"));
   wanted->count = (int32_t)json_number(request, "count");
   wanted->count_min = (int32_t)json_number_or(request, "countMin", wanted->count);
 }
@@ -54,18 +56,8 @@ static void check_values(const char *name, const struct json *expect, const stru
   CHECK_FOR(name, json_member(expect, "isShared") == NULL || json_is_true(expect, "isShared") == is_shared);
 }
 
-static const struct use *list_held(struct step *steps, size_t count) {
-  const struct use *list = NULL;
-  for (struct step *step = steps; step < steps + count; step++) {
-    if (!step->is_held) continue;
-    step->covered.use.next = list;
-    list = &step->covered.use;
-  }
-  return list;
-}
-
-static void play_claim(const struct json *vector, const struct entitlements *entitlements, struct step *steps,
-                       size_t index) {
+static void play_claim(const struct json *vector, const struct entitlements *entitlements, struct tally *held,
+                       struct step *steps, size_t index) {
   const char *name = json_text(vector, "name");
   const struct json *given = json_member(&json_list(vector, "steps")->items[index], "claim");
   const struct json *expect = json_member(&json_list(vector, "steps")->items[index], "expect");
@@ -74,12 +66,11 @@ static void play_claim(const struct json *vector, const struct entitlements *ent
   struct refusal refusal;
   read_wanted(&step->wanted, json_member(given, "request"));
   offer_read(&offer, json_member(given, "answer"));
-  struct claim claim = {kind_of(given), &step->wanted, &offer, date_start_ms(json_text(vector, "now")),
-                        list_held(steps, index)};
+  struct claim claim = {kind_of(given), &step->wanted, &offer, date_start_ms(json_text(vector, "now")), held};
   if (coverage_check(entitlements, &claim, &step->covered, &refusal)) {
     CHECK_FOR(name, json_is_true(expect, "isCovered"));
     check_values(name, expect, &step->covered);
-    step->is_held = claim.kind != CLAIM_RENEWAL;
+    if (claim.kind != CLAIM_RENEWAL) step->counted = tally_add(held, &step->covered.use);
   } else {
     lic_error error;
     fail_not_covered(&error, name, &refusal);
@@ -90,18 +81,21 @@ static void play_claim(const struct json *vector, const struct entitlements *ent
 void test_coverage_case(const struct json *vector) {
   const struct json *list = json_list(vector, "steps");
   struct step *steps = calloc(list->count, sizeof *steps);
+  struct tally held = {0};
   CHECK(steps != NULL);
   for (size_t i = 0; i < list->count; i++) {
     if (json_member(&list->items[i], "claim") != NULL) {
       const struct json *in_force = json_member(&list->items[i], "licenses") == NULL ? vector : &list->items[i];
       struct entitlements entitlements;
       CHECK(entitlements_read(&entitlements, json_list(in_force, "licenses")));
-      play_claim(vector, &entitlements, steps, i);
+      play_claim(vector, &entitlements, &held, steps, i);
       entitlements_free(&entitlements);
     } else {
-      steps[(size_t)json_number(&list->items[i], "release")].is_held = false;
+      const struct step *released = &steps[(size_t)json_number(&list->items[i], "release")];
+      tally_remove(released->counted, &released->covered.use);
     }
   }
+  tally_free(&held);
   free(steps);
 }
 

@@ -123,7 +123,7 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
     });
 
-    it.for(['sessions', 'borrows', 'calls', 'operations'])(
+    it.for(['sessions', 'borrows', 'calls', 'health', 'operations'])(
       'the C client plays the shared scenarios of %s',
       async (name) => {
         await using directory = await TemporaryDirectory.make();

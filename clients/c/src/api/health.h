@@ -1,0 +1,22 @@
+// The health of a client, which is the best of its sources' (clients/README.md, Watching the servers). Files may come
+// and go, so a thread checks the sources again and again.
+#ifndef LIC_API_HEALTH_H
+#define LIC_API_HEALTH_H
+
+#include "api/worker.h"
+
+/** Guarded by the client's lock. */
+struct health {
+  /** The product has called lic_health() or lic_connect(). */
+  bool is_watched;
+  struct worker_thread worker;
+  /** When the next check is due, monotonic. */
+  int64_t due_ms;
+  uint64_t check_count;
+  /** The last check has found a license without servers that a checkout could use. */
+  bool has_local_license;
+  /** Why it has found no usable source; LIC_OK if it has found one. */
+  lic_error failure;
+};
+
+#endif
