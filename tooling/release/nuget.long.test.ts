@@ -71,6 +71,7 @@ beforeEach(({ skip }) => skip(missing !== '', missing));
 async function run([program = '', ...args]: readonly string[], setting = triad.addresses('tls').join()) {
   const env = { ...process.env, LIC_SERVERS: setting, LIC_VENDOR_KEY: triad.vendorKey };
   const child = spawn(program, args, { env, cwd: at() });
+  child.stdin.end();
   const lines: string[] = [];
   const revocations: Promise<unknown>[] = [];
   for (const input of [child.stdout, child.stderr])

@@ -14,8 +14,7 @@ static bool has_change(const lic_seat *seat) {
   return state != LIC_LOST && (seat->announced != state || (atomic_get(&seat->was_seen_lost) && lic_holds(seat)));
 }
 
-static lic_seat *first_changed(const lic_client *client) {
-  lic_seat *seat = client->seats;
+static lic_seat *first_changed(lic_seat *seat) {
   while (seat != NULL && !has_change(seat)) seat = seat->next;
   return seat;
 }
@@ -41,8 +40,13 @@ static void announce(lic_client *client, lic_seat *seat) {
 }
 
 void callbacks_announce(lic_client *client) {
-  // The callback may check any seat in, so the search begins again after each.
-  for (lic_seat *seat = NULL; !client->is_closed && (seat = first_changed(client)) != NULL;) announce(client, seat);
+  while (!client->is_closed) {
+    lic_seat *seat = first_changed(client->callbacks.resume_at);
+    if (seat == NULL) seat = first_changed(client->seats);
+    client->callbacks.resume_at = seat;
+    if (seat == NULL) return;
+    announce(client, seat);
+  }
 }
 
 static bool are_losses_announced(const lic_client *client, const void *unused) {
@@ -63,7 +67,7 @@ void callbacks_await_losses(lic_client *client) {
 
 static bool has_work(const lic_client *client, const void *unused) {
   (void)unused;
-  return client->is_closed || first_changed(client) != NULL;
+  return client->is_closed || first_changed(client->seats) != NULL;
 }
 
 static void run(void *argument) {

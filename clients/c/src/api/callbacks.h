@@ -14,6 +14,8 @@ struct callbacks {
   bool has_thread;
   /** The seat whose `on_change` is running, without the lock. */
   const lic_seat *changing;
+  /** Where the search for changes continues. The checkin of that seat moves it on. */
+  lic_seat *resume_at;
 };
 
 /** Starts the thread unless it runs, or the client is closed. */

@@ -46,6 +46,7 @@ void client_unlock(lic_client *client) {
 /** It lives on the stack of the waiting thread. */
 struct waiter {
   struct waiter *next;
+  struct waiter *previous;
   client_condition *condition;
   const void *subject;
   struct condition woken;
@@ -55,15 +56,15 @@ void client_await(lic_client *client, client_condition *condition, const void *s
   struct clock *clock = &client->clock;
   struct waiter waiter = {.next = client->waiters, .condition = condition, .subject = subject};
   condition_init(&waiter.woken);
+  if (waiter.next != NULL) waiter.next->previous = &waiter;
   client->waiters = &waiter;
   if (clock->wake_at_ms <= clock->now.monotonic_ms) waker_wake(client->waker);
   while (!condition(client, subject) && clock->now.monotonic_ms < until_ms) {
     condition_wait(&waiter.woken, &client->monitor, until_ms - clock->now.monotonic_ms);
     clock->now = system_now();
   }
-  struct waiter **at = &client->waiters;
-  while (*at != &waiter) at = &(*at)->next;
-  *at = waiter.next;
+  *(waiter.previous == NULL ? &client->waiters : &waiter.previous->next) = waiter.next;
+  if (waiter.next != NULL) waiter.next->previous = waiter.previous;
   condition_free(&waiter.woken);
 }
 

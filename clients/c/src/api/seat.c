@@ -139,6 +139,7 @@ void seats_end_borrow(lic_client *client, const char *borrow_id) {
 }
 
 static void unlist(lic_client *client, const lic_seat *seat) {
+  if (client->callbacks.resume_at == seat) client->callbacks.resume_at = seat->next;
   *(seat->previous == NULL ? &client->seats : &seat->previous->next) = seat->next;
   if (seat->next != NULL) seat->next->previous = seat->previous;
 }

@@ -28,7 +28,16 @@ static bool is_listed(const struct calls *calls, const struct call *call) {
   return call->previous != NULL || calls->first == call;
 }
 
+/** `next` is NULL for the end of the list. */
+static void list_before(struct calls *calls, struct call *call, struct call *next) {
+  call->next = next;
+  call->previous = next == NULL ? calls->last : next->previous;
+  *(call->previous == NULL ? &calls->first : &call->previous->next) = call;
+  *(next == NULL ? &calls->last : &next->previous) = call;
+}
+
 static void unlist(struct calls *calls, struct call *call) {
+  if (calls->first_unqueued == call) calls->first_unqueued = call->next;
   *(call->previous == NULL ? &calls->first : &call->previous->next) = call->next;
   *(call->next == NULL ? &calls->last : &call->next->previous) = call->previous;
   if (call->is_indexed) index_remove(&calls->queued, &call->indexed);
@@ -54,10 +63,8 @@ void calls_sweep(struct calls *calls) { free_unneeded(calls, false); }
 
 static void send_last(struct calls *calls, struct call *call) {
   if (is_listed(calls, call)) unlist(calls, call);
-  *(calls->last == NULL ? &calls->first : &calls->last->next) = call;
-  call->previous = calls->last;
-  call->next = NULL;
-  calls->last = call;
+  list_before(calls, call, NULL);
+  if (calls->first_unqueued == NULL) calls->first_unqueued = call;
   call->stage = STAGE_UNSENT;
   call->is_displaced = false;
   call->deadline_ms = lesser(call->deadline_ms, calls->clock->now.monotonic_ms + call->timeout_ms);
@@ -83,6 +90,8 @@ static uint64_t hash_of(double seq) { return seq >= 0 && seq <= (double)JSON_WHO
 void calls_note_queued(struct calls *calls, struct call *call) {
   call->stage = STAGE_QUEUED;
   if (call->is_indexed) return;
+  unlist(calls, call);
+  list_before(calls, call, calls->first_unqueued);
   call->is_indexed = true;
   call->indexed.hash = hash_of(call->checkout_seq);
   index_add(&calls->queued, &call->indexed);
@@ -114,7 +123,7 @@ void calls_release(struct calls *calls, struct holding *holding) {
 }
 
 void calls_displace(struct calls *calls) {
-  for (struct call *call = calls->first; call != NULL; call = call->next) {
+  for (struct call *call = calls->first_unqueued; call != NULL; call = call->next) {
     call->is_displaced = call->stage != STAGE_QUEUED;
   }
 }
@@ -141,21 +150,21 @@ void calls_abandon(struct calls *calls, struct call *call) {
 }
 
 struct call *calls_releasing(const struct calls *calls, const char *grant) {
-  for (struct call *call = calls->first; call != NULL; call = call->next) {
+  for (struct call *call = calls->first_unqueued; call != NULL; call = call->next) {
     if (call_releases(call) && call->stage != STAGE_DONE && text_equal(call->id, grant)) return call;
   }
   return NULL;
 }
 
 int64_t calls_releasing_since_ms(const struct calls *calls) {
-  for (const struct call *call = calls->first; call != NULL; call = call->next) {
+  for (const struct call *call = calls->first_unqueued; call != NULL; call = call->next) {
     if (call_releases(call) && call->stage != STAGE_DONE) return call->began_ms;
   }
   return NEVER_MS;
 }
 
 void calls_note_progress(struct calls *calls) {
-  for (struct call *call = calls->first; call != NULL; call = call->next) {
+  for (struct call *call = calls->first_unqueued; call != NULL; call = call->next) {
     if (call->request.attempt == 0) call->deadline_ms = calls->clock->now.monotonic_ms + call->timeout_ms;
   }
 }
@@ -181,7 +190,7 @@ bool calls_are_pending(const struct calls *calls) {
 }
 
 bool calls_are_urgent(const struct calls *calls) {
-  const struct call *call = calls->first;
-  while (call != NULL && (call->has_result || call->stage == STAGE_QUEUED)) call = call->next;
+  const struct call *call = calls->last;
+  while (call != NULL && (call->has_result || call->stage == STAGE_QUEUED)) call = call->previous;
   return call != NULL;
 }

@@ -145,8 +145,10 @@ int64_t call_wait_until_ms(const struct call *call);
 struct calls {
   struct clock *clock;
   struct holdings *holdings;
-  /** In the order in which they are sent, so those in flight are in the order of their numbers. */
+  /** Those that have entered the queue come first. Thousands may, so whatever concerns requests passes over them. */
   struct call *first;
+  /** The others, in the order in which they are sent, so those in flight are in the order of their numbers. */
+  struct call *first_unqueued;
   struct call *last;
   struct index queued;
 };

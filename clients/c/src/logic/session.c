@@ -87,7 +87,7 @@ struct flight {
 /** A refund must not overtake its consumption, nor a return its borrow. */
 static bool awaits_its_subject(const struct session *session, const struct call *call) {
   if (call->kind != CALL_RETURN) return false;
-  for (const struct call *other = session->calls->first; other != call; other = other->next) {
+  for (const struct call *other = session->calls->first_unqueued; other != call; other = other->next) {
     if (other->stage == STAGE_IN_FLIGHT && text_equal(other->id, call->id)) return true;
   }
   return false;
@@ -119,7 +119,7 @@ static void fail_for_upgrade(struct session *session, struct call *call) {
 /** Repeats come before new requests, and both in the order of their numbers (guarantee I5 Exactly once). */
 static void send_requests(struct session *session) {
   struct flight flight = {0};
-  for (struct call *call = session->calls->first; call != NULL; call = call->next) {
+  for (struct call *call = session->calls->first_unqueued; call != NULL; call = call->next) {
     if (call->stage == STAGE_UNSENT && call->kind != CALL_CONNECT) {
       bool must_wait = call_is_sessionless(call) ? awaits_its_subject(session, call) : flight.is_closed;
       if (must_wait || flight.count >= REQUESTS_IN_FLIGHT_MAX) continue;
@@ -164,7 +164,7 @@ static void send_heartbeat(struct session *session) {
 
 /** The servers may have forgotten a session that began so long ago, and would carry out a repeat a second time. */
 static bool is_too_old_to_open(const struct session *session) {
-  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+  for (const struct call *call = session->calls->first_unqueued; call != NULL; call = call->next) {
     const struct request *request = &call->request;
     if (call->stage != STAGE_IN_FLIGHT || request->seq != 1 || request->sent.number != 0) continue;
     return session->clock->now.monotonic_ms > request->since_ms + session->link->view.lease_ms;

@@ -19,7 +19,7 @@ static int64_t now_ms(const struct session *session) { return session->clock->no
 /** The oldest resume or request whose answer the server owes, or NULL. */
 static const struct sent *oldest_sent(const struct session *session) {
   const struct sent *oldest = session->resume.number == 0 ? NULL : &session->resume;
-  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+  for (const struct call *call = session->calls->first_unqueued; call != NULL; call = call->next) {
     const struct sent *sent = &call->request.sent;
     if (sent->number != 0 && (oldest == NULL || sent->number < oldest->number)) oldest = sent;
   }
@@ -35,7 +35,7 @@ static void update_waiting(struct session *session) {
 }
 
 static bool has_request_in_flight(const struct session *session) {
-  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+  for (const struct call *call = session->calls->first_unqueued; call != NULL; call = call->next) {
     if (call->stage == STAGE_IN_FLIGHT) return true;
   }
   return false;
@@ -105,7 +105,7 @@ static void receive_heartbeat_answer(struct session *session, const struct json 
 static bool is_numbered(const struct call *call) { return call->stage == STAGE_IN_FLIGHT && call->request.seq > 0; }
 
 static bool follows_unanswered(const struct session *session, const struct call *call) {
-  const struct call *first = session->calls->first;
+  const struct call *first = session->calls->first_unqueued;
   while (first != call && !is_numbered(first)) first = first->next;
   return first != call && is_numbered(call);
 }
@@ -210,7 +210,7 @@ static void receive_result(struct session *session, struct call *call, const str
 
 static void receive_answer(struct session *session, const struct json *answer) {
   double id = json_number(answer, "id");
-  struct call *call = session->calls->first;
+  struct call *call = session->calls->first_unqueued;
   while (call != NULL && call->request.sent.number != id) call = call->next;
   struct sent *sent = call == NULL ? &session->resume : &call->request.sent;
   if (id == 0 || sent->number != id) return;

@@ -226,7 +226,7 @@ static void asks_again_for_a_sale_that_is_being_moved(void) {
   lic_close(client);
 }
 
-struct holder {
+struct keeper {
   struct service service;
   lic_seat *seat;
   int64_t requests_before_poll;
@@ -246,7 +246,7 @@ static void await_refresh(lic_client *client) {
 /** Lets the next poll try the hosted key after its pause, and then succeed at the local license. */
 static void forget_outage_and_check_in(void *context, int32_t position) {
   (void)position;
-  struct holder *holder = context;
+  struct keeper *holder = context;
   lic_client *client = holder->service.client;
   await_refresh(client);
   client_lock(client);
@@ -260,7 +260,7 @@ static void forget_outage_and_check_in(void *context, int32_t position) {
 
 /** Without a refusal, the key gets a record whose address is out of reach. */
 static void the_poll_of_a_waiting_checkout_does_not_post_the_key(const char *refusal) {
-  struct holder holder = {.service = {.refusal = refusal}};
+  struct keeper holder = {.service = {.refusal = refusal}};
   write_hosted_record(holder.service.record, closed_port(), 1);
   set_key_variable("KEY");
   lic_client *client = open_local((lic_options){

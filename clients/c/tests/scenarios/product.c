@@ -32,6 +32,7 @@ void product_close(void) {
       free(use->seat);
     }
   }
+  log_write(&world.client->log, &world.client->log.lines);
   lic_close(world.client);
 }
 

@@ -35,6 +35,7 @@ static const struct {
     {"proxy", test_proxy, NULL},
     {"holders", test_holders, NULL},
     {"hosted", test_hosted, NULL},
+    {"tally", test_tally, NULL},
     {"access-proofs", NULL, test_access_proof_case},
     {"canonical", NULL, test_canonical_case},
     {"coverage", NULL, test_coverage_case},

@@ -14,6 +14,7 @@ void test_processes(void);
 void test_proxy(void);
 void test_holders(void);
 void test_hosted(void);
+void test_tally(void);
 
 /** Each case has a `text` and its `canonical` form. */
 void test_canonical_case(const struct json *vector);

@@ -99,12 +99,21 @@ describe.skipIf(missingClang !== '')(
     });
     const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
 
-    it.for(['json', 'text', 'arguments', 'engine', 'silence', 'storm', 'processes', 'proxy', 'holders', 'hosted'])(
-      'the C client passes its unit tests of %s',
-      async (group) => {
-        expect(await unit(group)).toBe('');
-      },
-    );
+    it.for([
+      'json',
+      'text',
+      'arguments',
+      'engine',
+      'silence',
+      'storm',
+      'processes',
+      'proxy',
+      'holders',
+      'hosted',
+      'tally',
+    ])('the C client passes its unit tests of %s', async (group) => {
+      expect(await unit(group)).toBe('');
+    });
 
     it.for(Object.entries(vectors))('the C client agrees with the vectors of %s', async ([group, path]) => {
       expect(await unit(group, path)).toBe('');
@@ -131,6 +140,17 @@ describe.skipIf(missingClang !== '')(
         expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
       },
     );
+
+    it('the C client logs a lost leader and the next one, once each', async () => {
+      await using directory = await TemporaryDirectory.make();
+      const file = inRepository('packages/protocol/scenarios/health.json');
+      const name = 'an idle client follows a failover, and stays ready';
+      await outputOf(['env', 'LIC_LOG=log', join(programs, 'scenarios'), file, '1', name], directory.path);
+      expect(readFileSync(directory.at('log'), 'utf8').match(/(lost the|reconnected) .*/g)).toEqual([
+        'lost the connection to the license server primary',
+        'reconnected to a license server: secondary-1',
+      ]);
+    });
 
     it('a failed allocation leaks nothing, and loses no activation', { timeout: 600_000 }, async () => {
       await using home = await TemporaryDirectory.make();
