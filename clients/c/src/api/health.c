@@ -32,6 +32,7 @@ static bool check_source(void *context, struct attempt *attempt) {
     return false;
   }
   client_lock(client);
+  waiting_find_proxies(client, attempt->triad);
   triad_watch(client, attempt->triad);
   if (attempt->triad->engine.watch.state == LIC_HEALTH_UNAVAILABLE) {
     triad_explain_outage(attempt->triad, &attempt->error);

@@ -82,8 +82,7 @@ static bool has_news(const lic_client *client, const void *subject) {
          !waiting_may_continue(client, wait->request->canceller, &ignored);
 }
 
-/** A call at hosted addresses may ask the product for the system's proxies, without the lock. */
-static void find_proxies(lic_client *client, struct triad *triad) {
+void waiting_find_proxies(lic_client *client, struct triad *triad) {
   struct ways *ways = &triad->network.ways;
   if (!access_is_set(&triad->engine.access) || !ways_need_system(ways)) return;
   struct address_list addresses = triad->addresses;
@@ -95,7 +94,7 @@ static void find_proxies(lic_client *client, struct triad *triad) {
 
 bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,
                  lic_error *error) {
-  find_proxies(client, triad);
+  waiting_find_proxies(client, triad);
   int64_t began_ms = client->clock.now.monotonic_ms;
   call->has_caller = true;
   call->fails_fast = request->fail_fast != 0;

@@ -21,6 +21,9 @@ struct call *waiting_new_call(const lic_client *client, enum call_kind kind, siz
 bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,
                  lic_error *error);
 
+/** With the lock, which it may release: asks the product for the system's proxies, if hosted addresses need them. */
+void waiting_find_proxies(lic_client *client, struct triad *triad);
+
 /** With the lock: returns false, with the reason, if the call must not go on. */
 bool waiting_may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error);
 

@@ -55,7 +55,7 @@ static struct tally_entry *next_sharer(const struct tally_entry *entry, const st
                                        const struct tally_entry *previous) {
   const struct index *entries = &entry->tally->entries;
   struct tally_entry *other = index_find(entries, entry->indexed.hash, (const struct index_entry *)previous);
-  while (other != NULL && !(has_same_share(other, entry) && use_counts_against(&other->use, pool))) {
+  while (other != NULL && !(has_same_share(entry, other) && use_counts_against(&other->use, pool))) {
     other = index_find(entries, entry->indexed.hash, &other->indexed);
   }
   return other;
