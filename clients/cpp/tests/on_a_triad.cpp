@@ -100,6 +100,9 @@ void names_its_user(lic::Client &client) {
     request.user = user;
     expect(code_of([&] { return client.checkout(request); }) == "INVALID_ARGUMENT", "a bad user is refused");
   }
+  request.user.reset();
+  request.label.assign(257, 'l');
+  expect(code_of([&] { return client.checkout(request); }) == "INVALID_ARGUMENT", "a long label is refused");
 }
 
 void tells_its_wait(lic::Client &client) {

@@ -107,6 +107,7 @@ void NamesItsUser()
     Console.WriteLine("holder");
     Console.ReadLine();
     Expect(Thrown<LicenseException>(() => client.Checkout(one with { User = "" })).Reason == "user");
+    Expect(Thrown<LicenseException>(() => client.Checkout(one with { Label = new('l', 257) })).Reason == "label");
 }
 
 void TellsItsWait()

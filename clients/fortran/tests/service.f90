@@ -19,8 +19,10 @@ program service
 
   call client%checkout('one', seat, error, user=' ')
   if (error%status /= lic_invalid .or. error%reason /= 'user') error stop 'a blank user was accepted'
+  call client%checkout('one', seat, error, label=repeat('l', 257))
+  if (error%reason /= 'label') error stop 'a long label was accepted'
   call client%checkout('one', seat, error, user='bob', project='apollo', label='trace-1')
-  call seat%check(error)
+  if (error%status == lic_ok) call seat%check(error)
   if (error%status /= lic_ok) error stop error%message
   if (seat%waited_ms() /= 0) error stop 'a free seat needs no wait'
   print '(a)', 'holder'
