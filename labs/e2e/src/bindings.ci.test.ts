@@ -60,7 +60,7 @@ async function checkHolder(line: string, input: Writable): Promise<void> {
   if (line !== 'holder') return;
   const { grants } = await triad.status();
   input.write('\n');
-  expect(grants).toContainEqual(expect.objectContaining({ user: 'bob', project: 'apollo' }));
+  expect(grants).toContainEqual(expect.objectContaining({ user: 'bob', project: 'apollo', label: 'trace-1' }));
 }
 
 /** The program in a binding's README. */
