@@ -80,14 +80,13 @@ export class SimulatedTriad {
     return reply;
   }
 
-  /** Begins a session with the job's checkout. Returns false if it is denied at once. */
-  checkout(job: Job, onGranted: (grant: GrantView) => void, keys?: SessionKeys): boolean {
+  /** Begins a session with the job's checkout. */
+  checkout(job: Job, onGranted: (grant: GrantView) => void, keys?: SessionKeys): void {
     const { feature, version, count, waitMs } = job;
     const first = this.#firstRequest(job, keys);
     const reply = this.apply({ kind: 'checkout', feature, version, count, waitMs, ...first });
     if (reply.kind === 'granted') onGranted(reply.grant);
     if (reply.kind === 'queued') this.#waiting.set(first.session, onGranted);
-    return reply.kind !== 'denied';
   }
 
   /** Returns the seats, unless they have expired, and ends the session. */

@@ -92,10 +92,7 @@ export function scheduleRunningJobs({ triad, people, demands, random, nowMs }: S
   const begin = (demand: Demand, chosen: Job, agoMs: number): RunningJob => {
     const [job, entropy] = [{ ...chosen, waitMs: dayMs }, random.bytes(48)];
     const keys = { id: encodeBase64url(entropy.subarray(0, 16)), secret: encodeBase64url(entropy.subarray(16)) };
-    triad.at(nowMs - agoMs, () => {
-      // A `max` rule may deny it until the user's other jobs are done.
-      if (!triad.checkout(job, () => {}, keys)) triad.at(nowMs, () => triad.checkout(job, () => {}, keys));
-    });
+    triad.at(nowMs - agoMs, () => triad.checkout(job, () => {}, keys));
     return { job, demand, entropy };
   };
   const holders = demands.flatMap((demand) =>

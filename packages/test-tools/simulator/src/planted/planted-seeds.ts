@@ -68,6 +68,7 @@ export const plantedSeeds: Readonly<Record<string, RecordedSeed>> = {
   'exclude-ignored-in-queue': { seed: 3, seconds: 8, seeds: 3, promise: 'rules' },
   'reservation-ignored': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },
   'waiting-not-counted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
+  'limit-waiter-forgotten': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
   'priority-not-sorted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
   'bookings-not-recounted': { seed: 2, seconds: 8, seeds: 2, promise: 'rules' },
   'policy-widens': { seed: 1, seconds: 8, seeds: 1, promise: 'rules' },

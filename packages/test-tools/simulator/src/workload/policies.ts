@@ -7,6 +7,9 @@ import { directoryGroups } from './simulated-directory.ts';
 const named = [1, 2, 3, 4, 5, 6].flatMap((slot) => [`client-${slot}`, `client-${slot}.2`]);
 const ranges = ['10.1.0.0/16', '10.1.1.0/24', '2001:db8::/32'];
 
+/** Subjects that have many checkouts at a time, so that some have to wait for their limit. */
+const crowds = ["user: '*'", "product: '*'", 'hostGroup: farm', 'address: 10.0.0.0/8'];
+
 /** The probability of each kind of rule, for one feature and for all. */
 const shares = {
   feature: 0.7,
@@ -76,7 +79,7 @@ function generateRules(random: SeededRandom, name: string, features: readonly Fe
   const rules = [
     // A limit of one seat has no effect if there is one seat.
     ...(seats > 1 && random.chance(shares.max)
-      ? list('max', whom(2), () => `, count: ${random.between(1, Math.min(2, seats - 1))}`)
+      ? list('max', [...whom(1), random.pick(crowds)], () => `, count: ${random.between(1, Math.min(2, seats - 1))}`)
       : []),
     ...(random.chance(shares.reserve)
       ? list(

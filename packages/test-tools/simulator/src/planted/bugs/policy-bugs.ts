@@ -74,9 +74,18 @@ export const policyBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${ledger}/policy/tallies.ts`,
-        find: '  count(entry.feature.name, entry.count);\n',
-        replace: '',
+        find: '(limit.subject, entry.count * price, undefined);',
+        replace: '(limit.subject, 0, undefined);',
       },
+    ],
+  },
+  {
+    name: 'limit-waiter-forgotten',
+    what: 'A checkout that waits for a limit is not admitted when the limit has room again.',
+    breaks: ['rules'],
+    focus: { faults: [], actions: ['policy'], plan: busy },
+    patches: [
+      { file: `${ledger}/state/limit-waiters.ts`, find: '    this.#noteDue(this.firstAt(limit));\n', replace: '' },
     ],
   },
   {
