@@ -39,6 +39,9 @@ lic_client *open_local(lic_options options);
 /** The file that LIC_TRIAL names. The caller frees it. */
 struct buffer read_trial(void);
 
+/** Brings the next check of the sources forward, and returns the health after it. */
+lic_health_state health_after_check(lic_client *client, lic_error *error);
+
 /** Sets ACME_LICENSE_KEY. An empty value removes the key. */
 void set_key_variable(const char *value);
 

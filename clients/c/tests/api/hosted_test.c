@@ -338,7 +338,22 @@ static void a_borrow_passes_servers_that_lack_its_feature(void) {
   deactivate_and_close(client);
 }
 
+static void one_of_twelve_checks_of_the_health_posts_the_key(void) {
+  struct service service = {.refusal = "NEEDS_CLERK"};
+  lic_error error;
+  set_key_variable("KEY");
+  lic_client *client = open_with(&service);
+  for (int check = 0; check < 12; check++) {
+    CHECK(health_after_check(client, &error) == LIC_HEALTH_UNAVAILABLE && atomic_get(&service.requests) == 1);
+  }
+  service.refusal = NULL;
+  CHECK(health_after_check(client, &error) == LIC_HEALTH_CONNECTING && atomic_get(&service.requests) == 2);
+  lic_close(client);
+  set_key_variable("");
+}
+
 void test_hosted(void) {
+  one_of_twelve_checks_of_the_health_posts_the_key();
   a_borrow_passes_servers_that_lack_its_feature();
   asks_again_for_a_sale_that_is_being_moved();
   the_poll_of_a_waiting_checkout_does_not_post_the_key("NEEDS_CLERK");

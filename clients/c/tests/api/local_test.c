@@ -1,5 +1,6 @@
 // Licenses without servers.
 #include "api.h"
+#include "api/client.h"
 #include "system/files.h"
 
 enum { CLIENTS = 2, THREADS = 4, ROUNDS = 3, TRIAL_SEATS = 2, TRIAL_BYTES_MAX = 65536 };
@@ -14,6 +15,23 @@ lic_client *open_local(lic_options options) {
   lic_error error;
   CHECK_FOR(error.message, lic_open(&options, &client, &error) == LIC_OK);
   return client;
+}
+
+static bool is_between_checks(const lic_client *client, const void *unused) {
+  (void)unused;
+  return client->health.due_ms > client->clock.now.monotonic_ms && !client->health.worker.is_working;
+}
+
+lic_health_state health_after_check(lic_client *client, lic_error *error) {
+  bool is_first = !client->health.is_watched;
+  lic_health(client, NULL, NULL);
+  client_lock(client);
+  client_await(client, is_between_checks, NULL, NEVER_MS);
+  if (!is_first) client->health.due_ms = 0;
+  client_wake_waiters(client);
+  client_await(client, is_between_checks, NULL, NEVER_MS);
+  client_unlock(client);
+  return lic_health(client, NULL, error);
 }
 
 static void expect_no_seats(lic_client *client, const char *feature) {

@@ -106,6 +106,17 @@ static void finds_a_file_beside_the_setting(const char *directory, const char *l
   CHECK(file_remove(setting) == 0 && file_remove(beside) == 0);
 }
 
+static void the_health_follows_a_file(const char *license) {
+  lic_client *client = open_with("./watched.lic");
+  lic_error error;
+  CHECK(health_after_check(client, &error) == LIC_HEALTH_UNAVAILABLE && failure_is(&error, "LICENSE_UNREADABLE"));
+  CHECK(lic_connect(client, NULL, &error) == LIC_INVALID && failure_is(&error, "LICENSE_UNREADABLE"));
+  write_file("watched.lic", license);
+  CHECK(health_after_check(client, &error) == LIC_HEALTH_AVAILABLE && error.status == LIC_OK);
+  CHECK(file_remove("." SLASH "watched.lic") == 0 && health_after_check(client, NULL) == LIC_HEALTH_UNAVAILABLE);
+  lic_close(client);
+}
+
 void test_sources(void) {
   struct buffer license = read_trial();
   char path[LIC_PATH_SIZE];
@@ -120,6 +131,7 @@ void test_sources(void) {
   CHECK_FOR(path, rest != NULL);
   *rest = '\0';
   finds_a_file_beside_the_setting(path, license.bytes);
+  the_health_follows_a_file(license.bytes);
   write_file(COMMA_PATH, license.bytes);
   expect_path(COMMA_PATH, COMMA_PATH);
   expect_path("./missing, \"" COMMA_PATH "\" # bought in May", COMMA_PATH);
