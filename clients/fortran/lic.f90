@@ -328,7 +328,8 @@ contains
     type(lic_error), intent(out) :: error
     character(*), intent(in), optional :: version, released_at, user, project, label
     integer, intent(in), optional :: count, count_min, wait_ms
-    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version, c_released_at, c_user, c_project, c_label
+    character(kind=c_char, len=:), allocatable, target :: c_feature, c_version, c_released_at
+    character(kind=c_char, len=:), allocatable, target :: c_user, c_project, c_label
     type(c_request) :: request
     type(c_error) :: failure
 
