@@ -21,6 +21,8 @@ const everyRounds = 20;
 export class SettingsUpdater extends PeriodicTask {
   readonly #parts: SettingsUpdaterParts;
   #isUpdating = false;
+  /** The latest term in which this server has led, and since when, monotonic ms. */
+  #leading: { readonly term: number; readonly sinceMs: number } | undefined;
 
   constructor(parts: SettingsUpdaterParts) {
     super(parts.runtime, everyRounds * parts.timing.roundMs);
@@ -39,12 +41,23 @@ export class SettingsUpdater extends PeriodicTask {
       return;
     this.#isUpdating = true;
     try {
-      if (ledger.canRetireSettings()) await propose({ kind: 'retireSettings' });
+      if (this.#hasLedForLongestHold() && ledger.canRetireSettings()) await propose({ kind: 'retireSettings' });
       if (pendingKeys(settings, [wantedBy(options)]).length > 0) await this.#configure(await this.#askOthers());
     } catch (error) {
       logger.debug('could not update the settings yet', { reason: errorMessage(error) });
     }
     this.#isUpdating = false;
+  }
+
+  /**
+   * Until then, clients may hold seats that the log has lost. A recovery may be committed well after a leader's start, as
+   * with `lic recover --rolled-back`, and its wait has to cover the earlier settings.
+   */
+  #hasLedForLongestHold(): boolean {
+    const { consensus, ledger, runtime } = this.#parts;
+    const { term } = consensus.status();
+    if (this.#leading?.term !== term) this.#leading = { term, sinceMs: runtime.monotonic() };
+    return runtime.monotonic() - this.#leading.sinceMs >= ledger.longestHoldMs();
   }
 
   /** Throws if a server does not answer. */

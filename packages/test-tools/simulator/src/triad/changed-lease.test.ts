@@ -168,7 +168,26 @@ describe('the wait before checkouts open', () => {
     await recover(cluster, cluster.server(3));
     await cluster.during(grant.checkin());
     await expectLongWait(cluster);
+    await cluster.run(noticedMs);
     expect(cluster.server(3).server.inspect().ledger.longestHoldMs()).toBeLessThan(longMs);
+  });
+
+  it("covers the log's longer lease if a rollback is reported after the shorter one took effect", {
+    tags: 'slow',
+  }, async () => {
+    const cluster = await Cluster.start({ ...options, servers: 1, settings: { leaseMs: longMs } });
+    const server = cluster.server(1);
+    await cluster.run(2_000);
+    const copy = server.disk.clone();
+    await cluster.during(cluster.client({ host: 'away' }).checkout('compare'));
+    cluster.network.block('away', server.name);
+    server.kill();
+    server.disk.rollback(copy);
+    server.wantedSettings = { leaseMs: shortMs };
+    await cluster.during(server.start({ isNew: false }));
+    await cluster.run(2 * noticedMs);
+    const answer = await (await cluster.link(server)).admin(server.adminToken, { verb: 'rollbackAccept' });
+    expect(answer).toMatchObject({ result: { holdMs: longHoldMs } });
   });
 
   it("covers any server's lease after forming", { tags: 'slow' }, async () => {
