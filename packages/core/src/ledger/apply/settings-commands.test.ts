@@ -27,6 +27,17 @@ it('gives new grants the new lease, and leaves earlier grants their hold', () =>
   expect(fixture.ledger.grant(grant)).toMatchObject({ leaseMs: hourly.leaseMs, holdMs: hourHoldMs });
 });
 
+it('leaves an earlier grant its extended hold when the drift is lowered', () => {
+  const fixture = new LedgerFixture(features, { settings: { ...testSettings, drift: 0.2 } });
+  const ann = fixture.client('ann');
+  const grant = ann.take('cad');
+  fixture.run({ kind: 'extendLeases', byMs: 60_000 });
+  const holdMs = fixture.ledger.session(ann.session)!.holdMsMax;
+  fixture.run({ kind: 'configure', settings: testSettings });
+  fixture.run({ kind: 'reclaim', session: ann.session, silentMs: holdMs - 1 });
+  expect(fixture.ledger.grant(grant)).toBeDefined();
+});
+
 it('covers the earlier lease in waits until its last grant has ended and the settings are retired', () => {
   const { fixture, ann, grant } = shortened();
   const { ledger } = fixture;

@@ -51,11 +51,12 @@ export function fitPoolLease(pool: Pool, settings: LedgerSettings): void {
 /** Recomputes `state.leases`. Must be called after the license's leases, their extension or the settings have changed. */
 export function fitLeases(state: LedgerState, settings: LedgerSettings): void {
   const pools = state.licensed;
-  const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + settings.drift));
+  const earlier = state.earlierSettings;
+  const drift = Math.max(settings.drift, earlier?.longest.drift ?? 0);
+  const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + drift));
   const baseLeaseMs = allowedLease(settings.leaseMs, settings);
   const longestLeaseMs = pools.reduce((most, { leaseMs }) => Math.max(most, leaseMs), baseLeaseMs);
   const shortestLeaseMs = pools.reduce((least, { leaseMs }) => Math.min(least, leaseMs), baseLeaseMs);
-  const earlier = state.earlierSettings;
   const earlierHoldMs = earlier === undefined ? 0 : longestLicensedHoldUnder(state, earlier.longest);
   state.leases = {
     baseLeaseMs,

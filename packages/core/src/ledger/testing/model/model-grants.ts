@@ -193,7 +193,8 @@ export class ModelGrants extends ModelBookings {
 
   /** The time that the extension of all leases adds to each hold. */
   protected extraHoldMs(): number {
-    return Math.ceil(this.leaseExtensionMs * (1 + this.settings.drift));
+    const { drift } = this.earlierSettings ?? this.settings;
+    return Math.ceil(this.leaseExtensionMs * (1 + Math.max(drift, this.settings.drift)));
   }
 
   protected longestHoldMs(): number {

@@ -100,7 +100,7 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: 'packages/core/src/ledger/terms/lease-bounds.ts',
-        find: 'const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + settings.drift));',
+        find: 'const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + drift));',
         replace: 'const extraHoldMs = 0;',
       },
     ],
