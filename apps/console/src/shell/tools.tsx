@@ -56,9 +56,9 @@ function Search() {
       <input
         ref={input}
         type="search"
-        aria-label="Find a feature, user or host"
+        aria-label="Find a feature, user, host or label"
         aria-keyshortcuts={hasShortcut.value ? '/' : undefined}
-        placeholder="Find a feature, user or host"
+        placeholder="Find a feature, user, host or label"
         maxLength={256}
         value={route.value.parameters['q'] ?? ''}
         onInput={(event) => search(event.currentTarget.value)}

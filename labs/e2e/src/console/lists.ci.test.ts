@@ -157,6 +157,13 @@ describe.skipIf(needsChromium !== '')(`the lists of the console${needsChromium}`
     await tab.page.getByRole('heading', { name: 'Feature fatigue' }).waitFor();
   });
 
+  it("find a service's checkout by its label, and show the label as text", async () => {
+    await using service = site.client('web');
+    await service.checkout('compare', { user: 'ann', project: 'apollo', label: '<b>trace-1</b>' });
+    await using tab = await signedIn('search?q=trace-1');
+    expect(await textOf(tab.row('Holders', 'ann'))).toMatch(/web.*apollo.*<b>trace-1<\/b>/s);
+  });
+
   it('show no names or groups without a role', async () => {
     await using tab = await site.open(`${site.urlOf(1)}#/holders?group=structures&sort=user`);
     await tab.row('Holders', 'Name hidden').waitFor();

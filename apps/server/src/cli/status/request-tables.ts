@@ -34,7 +34,7 @@ export function printQueue(entries: QueuePage['rows']): void {
   printRequests(entries, [
     ['QUEUED', ({ id }) => id],
     ...requestColumns,
-    ['POSITION', ({ position }) => String(position)],
+    ['POSITION', ({ position, isAtLimit }) => (isAtLimit === true ? 'at limit' : String(position))],
     ['TIMES OUT', ({ until }) => momentText(until)],
   ]);
 }
