@@ -65,6 +65,7 @@ export {
 export { denialCodes } from './ledger/contract/denial-codes.ts';
 export { storedExplanation, wordedDenial } from './ledger/contract/denial-wording.ts';
 export { endReasons } from './ledger/contract/end-reasons.ts';
+export { type HolderDetails, holderDetailsOf } from './ledger/contract/holder-details.ts';
 export {
   acknowledgementsVersion,
   actionFieldsVersion,

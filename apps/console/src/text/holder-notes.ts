@@ -1,6 +1,6 @@
-import type { HolderView } from '@lic/core';
+import type { HolderDetails } from '@lic/core/internal';
 
 /** What a request has said about its holder, besides the user. */
-export function holderNotes({ project, via, label }: Pick<HolderView, 'project' | 'via' | 'label'>): string[] {
+export function holderNotes({ project, via, label }: HolderDetails): string[] {
   return Object.entries({ via, project, label }).flatMap(([name, text]) => (text ? `${name} ${text}` : []));
 }

@@ -37,7 +37,11 @@ it.each<[string, AdminRequest, string]>([
     { verb: 'userAdd', users: [{ name: 'ann', key: 'k' }], replace: true },
     'issued a new personal key to user ann',
   ],
-  ['a service', { verb: 'userAdd', names: ['web'], isService: true }, 'issued a personal key to service web'],
+  [
+    'a service',
+    { verb: 'userAdd', users: [{ name: 'web', key: 'k' }], isService: true },
+    'issued a personal key to service web',
+  ],
   ['names', { verb: 'userRemove', names: ['ann', 'bo'] }, 'removed personal keys of users ann, bo'],
   ['a switch', { verb: 'userRequire', isRequired: false }, 'switched the requirement of personal keys off'],
 ])('an action with %s is read back from its record', (_, request, text) => {

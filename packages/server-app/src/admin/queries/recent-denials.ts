@@ -1,8 +1,7 @@
 import type { Denial, DeniedRequest, Ledger, LedgerResult } from '@lic/core';
-import { denialCodes, wordedDenial } from '@lic/core/internal';
+import { denialCodes, holderDetailsOf, wordedDenial } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/internal/api';
-import { holderDetailsOf } from '../../observe/status/report-rows.ts';
 import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
 /** Different denials that are remembered. The usage record has all, but without their rules. */

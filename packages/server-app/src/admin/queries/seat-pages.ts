@@ -1,9 +1,10 @@
 import type { GrantView, Ledger } from '@lic/core';
+import { holderDetailsOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
 import type { GrantPage } from '@lic/protocol/internal/api';
-import { grantInReport, holderDetailsOf } from '../../observe/status/report-rows.ts';
+import { grantInReport } from '../../observe/status/report-rows.ts';
 import type { KnownActivity } from './leader-activity.ts';
 import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 

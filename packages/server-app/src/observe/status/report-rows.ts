@@ -1,5 +1,5 @@
-import type { GrantView, HolderView, PoolView, SeatTimeline } from '@lic/core';
-import { stepAt, timelineFrom } from '@lic/core/internal';
+import type { GrantView, PoolView, SeatTimeline } from '@lic/core';
+import { holderDetailsOf, stepAt, timelineFrom } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { reportedTimeline } from '@lic/protocol/internal/api';
 import { type LicensedFeatures, LicenseTimelines } from '../../cluster/license/license-timelines.ts';
@@ -84,13 +84,6 @@ export function grantInReport(
     ...given({ until, share, takes, session, inGrace, overdraft, relayedBy }),
     ...given({ booked: grant.booked?.count, fromBooking: grant.fromBooking }),
   };
-}
-
-export type HolderDetails = Pick<HolderView, 'project' | 'via' | 'label'>;
-
-/** What a grant, a queue entry or a denial has of these fields. */
-export function holderDetailsOf({ project, via, label }: HolderDetails): HolderDetails {
-  return given({ project, via, label });
 }
 
 /** Leaves out undefined fields. */

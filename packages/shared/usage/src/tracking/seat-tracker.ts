@@ -1,4 +1,4 @@
-import { holderDetailsOf } from '../records/holder-details.ts';
+import { holderDetailsOf } from '@lic/core/internal';
 import type { SeatRecord } from '../records/seat-records.ts';
 import type { Gap } from '../time/timeline.ts';
 import type { Books } from './books.ts';

@@ -1,8 +1,8 @@
-import type { HolderView } from '@lic/core';
+import type { HolderView } from './views.ts';
 
 export type HolderDetails = Pick<HolderView, 'project' | 'via' | 'label'>;
 
-/** What a record says about its holder, besides the user and the host. */
+/** What a view or a record says about its holder, besides the user and the host. */
 export function holderDetailsOf({ project, via, label }: HolderDetails): HolderDetails {
   return { ...(project && { project }), ...(via && { via }), ...(label && { label }) };
 }
