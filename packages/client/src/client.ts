@@ -34,6 +34,7 @@ import {
   checkedRequest,
   checkedSeveral,
   checkStore,
+  copyOf,
   invalid,
 } from './options/arguments.ts';
 import { checkedKey, shownKey } from './options/booking-key.ts';
@@ -228,7 +229,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   }
 
   checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
-    return this.#takeAndKeep(feature, options);
+    return this.#takeAndKeep(feature, this.#retaken ? copyOf(options) : options);
   }
 
   #takeAndKeep(feature: string, options: CheckoutOptions): Promise<Grant> {

@@ -78,3 +78,22 @@ test('a trial ignores the holder', { tags: 'slow' }, async () => {
   const grants = [await client.checkout('compare', holder), await client.checkout('compare', { user: 'cy' })];
   expect(grants.map(({ source }) => source.kind)).toEqual(['trial', 'trial']);
 });
+
+test('a call keeps its holder if the product reuses the options for its next call', async () => {
+  const served = await oldServers();
+  const client = createNodeClient({
+    servers: served.addresses,
+    transports: [served.network.transport('ws-17')],
+    vendorKey: served.vendorKey,
+    runtime: served.world.runtime('client'),
+  });
+  const options: { user?: string } = { user: 'bob' };
+  const calls = [
+    client.checkout('compare', options),
+    client.checkoutAll([{ feature: 'compare' }], options),
+    client.withLicense('compare', () => {}, options),
+    client.consume('compare', options),
+  ].map((call) => call.catch(errorCode));
+  delete options.user;
+  expect(await served.run(Promise.all(calls))).toEqual(calls.map(() => 'UPGRADE_REQUIRED'));
+});

@@ -2,7 +2,7 @@ import type { Runtime } from '@lic/interfaces';
 import type { Client } from '../client-interface.ts';
 import { ClientError, closedError } from '../errors/errors.ts';
 import { isAccident } from '../errors/seat-lost.ts';
-import { checkOperation } from '../options/arguments.ts';
+import { checkOperation, copyOf } from '../options/arguments.ts';
 import type { CheckoutOptions } from '../options/options.ts';
 import { type Grant, HeldGrant } from './grant.ts';
 import type { RetakenGrants } from './retaken-grants.ts';
@@ -20,8 +20,9 @@ interface WithLicenseParts {
 
 /** Makes {@link Client.withLicense} for any source of seats (guarantee L4 Lost). */
 export function withLicenseOf({ runtime, checkout, retaken }: WithLicenseParts): Client['withLicense'] {
-  return async (feature, operation, options = {}) => {
+  return async (feature, operation, given = {}) => {
     checkOperation(operation);
+    const options = copyOf(given);
     const startedMs = runtime.monotonic();
     let taken = await checkout(feature, options);
     let checkouts = 1;

@@ -102,6 +102,14 @@ export function checkSignal(signal: AbortSignal | undefined): void {
   signal?.throwIfAborted();
 }
 
+/**
+ * Copies the options of a call that reads them after an `await`. By then the product may have changed them for its next
+ * call, which may be for another user. Anything but a plain object stays as it is, so that it keeps its getters.
+ */
+export function copyOf<Options>(options: Options): Options {
+  return isObject(options) && Object.getPrototypeOf(options) === Object.prototype ? { ...options } : options;
+}
+
 function checkHolder({ user, project, label }: HolderOptions): void {
   if (user !== undefined) checkName(user, 'user');
   if (project !== undefined) checkName(project, 'project');

@@ -11,7 +11,7 @@ import { type Grant, HeldGrant } from '../../grants/grant.ts';
 import { RetakenGrants } from '../../grants/retaken-grants.ts';
 import { withLicenseOf } from '../../grants/with-license.ts';
 import { type Health, healthOf, unavailableHealth } from '../../health.ts';
-import { checkAbortOptions, checkedSeveral, invalid } from '../../options/arguments.ts';
+import { checkAbortOptions, checkedSeveral, copyOf, invalid } from '../../options/arguments.ts';
 import { shownKey } from '../../options/booking-key.ts';
 import { checkedLogger } from '../../options/client-logger.ts';
 import type { AbortOptions, CheckoutOptions, ClientOptions } from '../../options/options.ts';
@@ -161,12 +161,14 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
 
   connect: ProductClient['connect'] = async (options) => (await this.#openSources()).connect(options);
 
-  checkout: ProductClient['checkout'] = async (feature, options = {}) => {
+  checkout: ProductClient['checkout'] = async (feature, given = {}) => {
+    const options = copyOf(given);
     const grant = await this.#checkout(feature, options);
     return this.#retaken?.keep(grant, options) ?? grant;
   };
 
-  checkoutAll: ProductClient['checkoutAll'] = async (wanted, options) => {
+  checkoutAll: ProductClient['checkoutAll'] = async (wanted, given) => {
+    const options = copyOf(given);
     const features = checkedSeveral(wanted).map(({ feature }) => feature);
     const grants = await this.#logged(features.join(), options, (calls) => calls.checkoutAll(wanted, options));
     const holder = { user: options?.user, project: options?.project, label: options?.label };
@@ -178,8 +180,10 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     return withLicenseOf(parts)(feature, operation, options);
   };
 
-  consume: ProductClient['consume'] = (feature, options) =>
-    this.#logged(feature, options, (calls) => calls.consume(feature, options));
+  consume: ProductClient['consume'] = (feature, given) => {
+    const options = copyOf(given);
+    return this.#logged(feature, options, (calls) => calls.consume(feature, options));
+  };
 
   features: ProductClient['features'] = async (options) => (await this.#openSources()).features(options);
   book: ProductClient['book'] = (wanted, options) =>
