@@ -103,6 +103,8 @@ export const leaderGraceMs = 10_000;
 /** Node can't exit during a dial. So an idle client that searches pauses this often, and for this long, ms. */
 export const idleSearchMs = 10_000;
 export const idleSearchPauseMs = 100;
+/** How often it checks whether the lookups that delay the pause have ended, ms. */
+export const idleLookupCheckMs = 500;
 /** Limit for a session's unanswered requests. Further requests wait. */
 export const requestsInFlightMax = 512;
 /** A session without grants is not used after this fraction of the default lease, since it may be ending. */

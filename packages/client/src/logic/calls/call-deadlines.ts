@@ -134,8 +134,8 @@ export class CallDeadlines {
   }
 
   get #answeringUntilMs(): number {
-    const { links, checkouts, controlWaitMs } = this.#parts;
-    return checkouts.wantedCount > 0 ? links.answeringUntilMs(controlWaitMs) : -Infinity;
+    const { links, checkouts, sessionless, controlWaitMs } = this.#parts;
+    return checkouts.wantedCount > 0 || sessionless.hasConnect ? links.answeringUntilMs(controlWaitMs) : -Infinity;
   }
 
   get #resolvingUntilMs(): number {

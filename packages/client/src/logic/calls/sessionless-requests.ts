@@ -56,6 +56,10 @@ export class SessionlessRequests {
     return this.#pending.size + this.#connects.size;
   }
 
+  get hasConnect(): boolean {
+    return this.#connects.size > 0;
+  }
+
   connect(call: CallId, nowMs: number): void {
     this.#connects.set(call, nowMs);
   }

@@ -123,6 +123,10 @@ export class AddressBook {
     return dialled.length > 0 && dialled.every(({ isStranger }) => isStranger);
   }
 
+  get all(): readonly string[] {
+    return this.#endpoints.map(({ address }) => address);
+  }
+
   /** Whether every address failed with `code`. */
   haveAllFailedWith(code: string): boolean {
     return this.#endpoints.every(({ failure }) => failure?.code === code);

@@ -1,7 +1,14 @@
 import { probeMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
 import type { Emit } from '../outputs.ts';
-import { idleSearchMs, idleSearchPauseMs, leaderGraceMs, probeAfterMs, probeAnswerMs } from '../timing.ts';
+import {
+  idleLookupCheckMs,
+  idleSearchMs,
+  idleSearchPauseMs,
+  leaderGraceMs,
+  probeAfterMs,
+  probeAnswerMs,
+} from '../timing.ts';
 import { permanentFailure } from './failures.ts';
 import type { ServerLink } from './server-link.ts';
 import type { ServerLinks } from './server-links.ts';
@@ -67,10 +74,20 @@ export class LeaderWatch {
   pauseSearch(nowMs: number, { isIdle }: { readonly isIdle: boolean }): void {
     if (!isIdle || this.#links.searchSinceMs === null) this.#pauseAtMs = Infinity;
     else if (this.#pauseAtMs === Infinity) this.#pauseAtMs = nowMs + idleSearchMs;
-    else if (nowMs >= this.#pauseAtMs) {
-      this.#links.pauseDials(nowMs + idleSearchPauseMs);
-      this.#pauseAtMs = nowMs + idleSearchMs;
+    else if (nowMs >= this.#pauseAtMs) this.#pause(nowMs);
+  }
+
+  #pause(nowMs: number): void {
+    const links = this.#links;
+    if (links.isBlockedByResolver) {
+      // A lookup outlasts its cancelled dial, and would overlap with the next ones forever.
+      this.#pauseAtMs = nowMs + idleLookupCheckMs;
+      links.pauseDials(this.#pauseAtMs + idleSearchPauseMs);
+      return;
     }
+    this.#pauseAtMs = nowMs + idleSearchMs;
+    links.cancelDials();
+    links.pauseDials(nowMs + idleSearchPauseMs);
   }
 
   /** Updates the state from the open connections. */

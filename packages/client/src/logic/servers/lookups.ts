@@ -40,6 +40,12 @@ export class Lookups {
     return this.#resolvedMs;
   }
 
+  /** Whether a lookup is pending, and the resolver keeps the client from all of these addresses. */
+  isBlocking(addresses: readonly string[]): boolean {
+    const waiting = new Set([...this.#pending.values()].map(({ address }) => address));
+    return waiting.size > 0 && addresses.every((address) => waiting.has(address) || this.#hopeless.has(address));
+  }
+
   /** Adds the addresses that have no failure yet, but wait for the resolver. */
   withPending(failures: readonly AddressFailure[]): readonly AddressFailure[] {
     const waiting = [...this.#pending.values()].filter(

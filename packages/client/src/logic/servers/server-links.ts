@@ -195,10 +195,18 @@ export class ServerLinks {
     if (nowMs >= this.#pausedUntilMs) this.#dials.beginDue(nowMs, this.#dialTiming(timing));
   }
 
-  /** Cancels the pending dials, and begins no others before `untilMs`. */
+  /** Begins no dials before `untilMs`. */
   pauseDials(untilMs: number): void {
-    this.#dials.cancelAll();
     this.#pausedUntilMs = untilMs;
+  }
+
+  cancelDials(): void {
+    this.#dials.cancelAll();
+  }
+
+  /** Whether a lookup is pending, and no address can be dialled without the resolver. */
+  get isBlockedByResolver(): boolean {
+    return this.lookups.isBlocking(this.#addresses.all);
   }
 
   /** When the running search dials its next address, monotonic ms. */
