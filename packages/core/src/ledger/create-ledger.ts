@@ -20,7 +20,6 @@ import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { GrantView, NamedSeatView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger, SettingsViews } from './ledger.ts';
-import { consumerOf } from './meters/consume-request.ts';
 import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { userKey } from './pools/holders.ts';
@@ -181,7 +180,6 @@ export function createLedger(
     surpluses: () => surpluses(state),
     surplusGrants: (feature, version) => surplusGrants(state, feature, version),
     seatsAtEnd: (ids) => seatsAtEnd(state, ids),
-    consumerOf: (consumption) => consumerOf(state, consumption),
     session(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? undefined : viewSession(session, state.leases);

@@ -15,7 +15,6 @@ import type {
   AssignableView,
   DirectoryGroupView,
   GrantView,
-  HolderView,
   NamedSeatView,
   OverReservedView,
   PoolView,
@@ -77,8 +76,6 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   /** What would become of the seats if these grants were revoked, or this borrow returned. O(ids). */
   seatsAtEnd?(ids: readonly string[]): SeatsAtEnd;
   session(id: string): SessionView | undefined;
-  /** Whom a remembered consumption was for, by its client's id. Undefined if it was made before ledger version 16. */
-  consumerOf?(consumption: string): HolderView | undefined;
   /** The ids of all sessions, oldest first; O(n) to iterate. */
   sessionIds(): IterableIterator<string>;
   grant(id: string): GrantView | undefined;

@@ -13,15 +13,15 @@ const forAnn = { user: 'ann', project: 'apollo', label: 'trace-1' };
 it.each([
   ['a relay', { servers: 3 as const }, { to: 'secondary', relay: true }],
   ['hosted seats', { host: {} }, {}],
-])('books seats and units for the named holder on %s', async (_, options, link) => {
+])('books seats and denies units for the named holder on %s', async (_, options, link) => {
   const triad = await TestTriad.start({ features, ...options });
   const service = await triad.client('web', link);
   expect(service.link.pushed('welcome')).toMatchObject([{ holderFields: true }]);
   const { id } = await service.hold(forAnn);
-  await service.ask({ ...consume, ...forAnn });
+  await service.ask({ ...consume, ...forAnn, count: 11 });
+  expect(await triad.admin({ verb: 'denials' })).toMatchObject({ rows: [{ ...forAnn, via: 'web' }] });
   await triad.failOver();
   expect(triad.ledger.grant(id)).toMatchObject({ ...forAnn, via: 'web' });
-  expect(triad.ledger.consumerOf?.(consume.consumption)).toMatchObject({ ...forAnn, via: 'web' });
 });
 
 it('takes the longest label, even if it was cut in the middle of a character', async () => {
@@ -80,13 +80,14 @@ it('removes one user of a service, which keeps its session and its other seats',
   expect(triad.ledger.grantsOf(service.session)).toMatchObject([{ user: 'bob', state: 'active' }]);
 });
 
-it.each([checkout, consume])('refuses the key of an HTTP $t for another user or project', async (request) => {
+it('refuses the key of an HTTP checkout for another project, but not for another label', async () => {
   const triad = await TestTriad.start({ features });
-  const service = await triad.client('web', { remote: { address: 'https://192.0.2.1:5000' } });
-  const { t } = await service.ask({ ...request, ...forAnn });
-  const again = (attempt: number, fields: object) => service.ask({ ...request, ...fields, seq: 1, attempt });
-  const reused = { t: 'error', details: { reason: 'KEY_REUSED' } };
-  expect(await again(2, { ...forAnn, user: 'bob' })).toMatchObject(reused);
-  expect(await again(3, { user: 'ann' })).toMatchObject(reused);
-  expect(await again(4, { ...forAnn, label: 'trace-2' })).toMatchObject({ t });
+  const caller = await triad.client('ann', { remote: { address: 'https://192.0.2.1:5000' } });
+  const ask = (project: string, label: string) => {
+    const request = { ...checkout, seq: 1, label, opening: { ...caller.opening, project } };
+    return caller.ask(request);
+  };
+  await ask('apollo', 'trace-1');
+  expect(await ask('gemini', 'trace-1')).toMatchObject({ t: 'error', details: { reason: 'KEY_REUSED' } });
+  expect(await ask('apollo', 'trace-2')).toMatchObject({ t: 'granted' });
 });

@@ -7,7 +7,7 @@ import { recordedRequestsVersion, timeStepsVersion } from '../contract/ledger-ve
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { refused } from '../contract/replies.ts';
-import type { ConsumptionView, HolderView } from '../contract/views.ts';
+import type { ConsumptionView } from '../contract/views.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny } from '../denials/deny.ts';
 import { denyTerms, requestedFeature } from '../denials/license-denials.ts';
@@ -82,15 +82,6 @@ export function answerConsumption(state: LedgerState, { epoch }: Session, id: st
     return refused('REFUSED', 'The units were returned, or their consumption is no longer remembered.');
   const { by: _, ...view } = JSON.parse(consumption.text) as StoredConsumption;
   return { kind: 'consumed', epoch, consumption: view };
-}
-
-/** See `Ledger.consumerOf`. */
-export function consumerOf(state: LedgerState, id: string): HolderView | undefined {
-  const consumption = state.consumptionsById.get(id);
-  const by = consumption && (JSON.parse(consumption.text) as StoredConsumption).by;
-  if (by === undefined) return undefined;
-  const { request: _, ...holder } = by;
-  return holder;
 }
 
 /** Refunds units whose client gave up before it received the answer. Has no effect on the counter of a past period. */

@@ -1,7 +1,6 @@
-import type { GrantView, HolderView, Ledger } from '@lic/core';
+import type { GrantView, Ledger } from '@lic/core';
 import type { BorrowMessage, SessionMessage } from '@lic/protocol/internal';
 import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
-import { namesIn } from './seat-request.ts';
 
 /**
  * The largest allowed difference between the expiry that a repeated borrow asks for and the borrow's actual expiry, ms.
@@ -15,7 +14,7 @@ const borrowEndToleranceMs = 60_000;
  * versions and counts.
  */
 export function keyReuseOf(
-  ledger: Pick<Ledger, 'session' | 'borrow' | 'license' | 'grantsOf' | 'queueOf' | 'consumerOf'>,
+  ledger: Pick<Ledger, 'session' | 'borrow' | 'license' | 'grantsOf' | 'queueOf'>,
   message: SessionMessage,
 ): string | undefined {
   const opening = 'opening' in message ? message.opening : undefined;
@@ -25,21 +24,9 @@ export function keyReuseOf(
   if (opening.user !== holder.user || opening.host !== holder.host) return 'another user or host';
   if (message.t === 'borrow' && borrow !== undefined && !endsAsAsked(ledger, borrow, message))
     return 'a borrow with another expiry';
-  const earlier = earlierHolderOf(ledger, message);
-  const { user = opening.user, project = opening.project } = namesIn(message);
-  if (earlier !== undefined && (earlier.user !== user || earlier.project !== project)) return 'another user or project';
-  return undefined;
-}
-
-/** Whom the earlier checkout or consumption is for, as long as the ledger has it. */
-function earlierHolderOf(
-  ledger: Pick<Ledger, 'grantsOf' | 'queueOf' | 'consumerOf'>,
-  message: SessionMessage,
-): HolderView | undefined {
-  if (message.t === 'consume') return ledger.consumerOf?.(message.consumption);
-  if (message.t !== 'checkout') return undefined;
-  const { session, seq } = message;
-  return [...ledger.grantsOf(session), ...ledger.queueOf(session)].find(({ checkoutSeq }) => checkoutSeq === seq);
+  // An HTTP checkout has a session of its own, whose opening has its project.
+  const earlier = ledger.grantsOf(message.session)[0] ?? ledger.queueOf(message.session)[0];
+  return earlier !== undefined && earlier.project !== opening.project ? 'another project' : undefined;
 }
 
 function endsAsAsked(
