@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { createLedger } from '../create-ledger.ts';
 import { type CheckoutOptions, LedgerFixture, secretHash, type TestFeature } from '../testing/ledger-fixture.ts';
@@ -163,6 +164,18 @@ describe('a checkout that waits for a limit', () => {
     expect(events).toMatchObject([{ kind: 'unqueued', denial }, { kind: 'admitted' }]);
     expect(JSON.stringify(lines)).toMatch(/denied.*MAX_REACHED.*queued/);
     expect(served()).toEqual(['ann 1']);
+  });
+
+  it('has limits of its own, and takes none of the places in the queue', () => {
+    const real = { ...ledgerLimits };
+    onTestFinished(() => void Object.assign(ledgerLimits, real));
+    Object.assign(ledgerLimits, { limitWaitersPerUserMax: 2, limitWaitersPerFeatureMax: 3, queuePerFeatureMax: 1 });
+    const { ask, hold, setRules } = siteWith([team(1)], [{ ...cad, count: 1 }]);
+    hold('ann');
+    const askAll = (...users: string[]): string => users.map((user) => ask(user, wait)).join();
+    expect(askAll('ann', 'ann', 'ann', 'bob', 'bob')).toBe('queued,queued,QUEUE_FULL,queued,QUEUE_FULL');
+    setRules([]);
+    expect(askAll('cem', 'dee')).toBe('queued,QUEUE_FULL');
   });
 
   it('keeps its place in a snapshot', async () => {

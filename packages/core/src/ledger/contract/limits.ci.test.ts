@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
-import { applyRules } from '../testing/policy-fixture.ts';
 import { ledgerLimits } from './limits.ts';
 
 const fixtureOf = (count: number | 'uncounted' = 'uncounted') => new LedgerFixture([{ name: 'compare', count }]);
@@ -37,30 +36,6 @@ describe('limits', () => {
     const denial = { code: 'QUEUE_FULL', queued: ledgerLimits.queuePerFeatureMax };
     expect(b.checkout('compare', { waitMs: 60_000 })).toMatchObject({ kind: 'denied', denial });
   });
-
-  it('the checkouts that wait for a limit have limits of their own, and leave the queue to others', () => {
-    const { limitWaitersPerUserMax, limitWaitersPerFeatureMax } = ledgerLimits;
-    const fixture = fixtureOf(1);
-    applyRules(fixture, [{ feature: 'compare', kind: 'max', by: 'host', name: 'farm', count: 1 }]);
-    fixture.client('holder', { host: 'farm' }).take('compare');
-    const wait = { waitMs: 60_000 };
-    const clientOf = (user: string) => fixture.client(`c${fixture.index}`, { user, host: 'farm' });
-    const addWaiters = (user: string): void => {
-      for (let added = 0; added < limitWaitersPerUserMax; added += 5000) {
-        const client = clientOf(user);
-        for (let i = 0; i < 5000; i++) client.checkout('compare', wait);
-      }
-    };
-    const full = (where: string) => ({ denial: { code: 'QUEUE_FULL', rule: { where } } });
-    addWaiters('user0');
-    expect(clientOf('user0').checkout('compare', wait)).toMatchObject(full('limitWaitersPerUserMax'));
-    for (let at = 1; at < limitWaitersPerFeatureMax / limitWaitersPerUserMax; at++) addWaiters(`user${at}`);
-    expect(clientOf('late').checkout('compare', wait)).toMatchObject(full('limitWaitersPerFeatureMax'));
-    applyRules(fixture, []);
-    expect(fixture.client('other').checkout('compare', wait)).toMatchObject({
-      entry: { position: limitWaitersPerFeatureMax + 1 },
-    });
-  }, 60_000);
 
   it('a session remembers a limited number of results: a repeat of the oldest is refused, and not run again', () => {
     const fixture = fixtureOf();
