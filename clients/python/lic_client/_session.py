@@ -18,6 +18,8 @@ from ._unanswered import Pending, Unanswered
 from .errors import LicenseError
 
 PAUSE_S_MIN, PAUSE_S_MAX = 0.02, 1.0
+# The most grants that a heartbeat may list.
+IDLE_GRANTS_MAX = 10_000
 # The answers to each request, beside `error`. All other requests are answered by `done`.
 ANSWERS = {
     "checkout": ("granted", "queued", "denied"),
@@ -245,7 +247,7 @@ class Session:
         idle = [
             {"grant": grant, "ms": max(0, round((now.monotonic - active_at) * 1000))}
             for grant, active_at in self.calls.holdings.active_times().items()
-        ]
+        ][:IDLE_GRANTS_MAX]
         return given(t="heartbeat", session=self._id, epoch=self._epoch, number=self._last_heartbeat, idle=idle or None)
 
     def _heartbeat_answered(self, answer: Message, sent: Instant) -> None:

@@ -34,6 +34,7 @@ import { measureQueues } from './queues/report.ts';
 import type { Report } from './report/report.ts';
 import { measureSaturation } from './saturation/saturated-service.ts';
 import { measureIdleCore, measureIdleMemory } from './scale/idle-clients.ts';
+import { measureService } from './scale/large-service.ts';
 import { measureManyGrants } from './scale/million-grants.ts';
 import { measureNewVersions } from './scale/new-version.ts';
 import { measureUnitCosts } from './scale/unit-costs.ts';
@@ -120,6 +121,7 @@ export const parts: Readonly<Record<string, Part>> = {
   },
   saturation: ({ saturation }, report) => measureSaturation(saturation, report),
   queues: ({ queues }, report) => measureQueues(queues, report),
+  service: ({ service }, report) => measureService(service, report),
   ledger: ({ ledger }, report) => measureLedgerCosts(ledger, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),

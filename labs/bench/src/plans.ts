@@ -8,6 +8,7 @@ import type { FleetPlan } from './peak-load/failover.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { QueuesPlan } from './queues/report.ts';
 import type { SaturationPlan } from './saturation/saturated-service.ts';
+import type { ServicePlan } from './scale/large-service.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
 import type { ThroughputPlan } from './throughput/throughput.ts';
@@ -36,6 +37,7 @@ export interface Plan {
   readonly workers: WorkersPlan;
   readonly saturation: SaturationPlan;
   readonly queues: QueuesPlan;
+  readonly service: ServicePlan;
   readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
   readonly office: OfficePlan;
@@ -70,6 +72,7 @@ const full: Plan = {
       { callers: 10_000, clients: 2 },
     ],
   },
+  service: { grants: 10_000, rounds: 5 },
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
   office: { customers: 50_000, rounds: 5 },
@@ -93,6 +96,7 @@ const quick: Plan = {
   jobs: { rounds: 2, firstCheckouts: 5 },
   clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
   saturation: { ...full.saturation, rounds: 1, seconds: 3 },
+  service: { grants: 1_000, rounds: 3 },
   ledger: { grants: [1_000, 100_000], rounds: 3 },
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
   office: { customers: 5_000, rounds: 3 },
@@ -134,6 +138,7 @@ const tiny: Plan = {
   workers: { rounds: 1, workers: 10, turns: 1 },
   saturation: { rounds: 1, seconds: 0.2, callers: [16] },
   queues: { seconds: 1, loads: [{ callers: 300, clients: 1 }] },
+  service: { grants: 20, rounds: 1 },
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
   office: { customers: 100, rounds: 1 },

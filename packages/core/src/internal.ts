@@ -85,6 +85,7 @@ export {
   oldestReleaseFor,
   personalKeysVersion,
   recoverVersion,
+  serviceLimitsVersion,
   signInsVersion,
   termsVersion,
   timeStepsVersion,

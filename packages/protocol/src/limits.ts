@@ -19,7 +19,7 @@ export const protocolLimits = {
   reloadBytesMax: 2 * 1024 * 1024,
   /**
    * The maximum size of a server message in UTF-8, which equals the frame limit of the transports. The answer to
-   * `resume` may list `grantsMax` grants.
+   * `resume` lists all grants of a session.
    */
   answerBytesMax: 16 * 1024 * 1024,
   /** The maximum length of a policy file. */
@@ -38,7 +38,7 @@ export const protocolLimits = {
   countMax: 1_000_000,
   /** The maximum number of features in one checkout, besides its first. */
   moreFeaturesMax: 31,
-  /** The maximum number of grants in one list. */
+  /** The maximum number of grants in one list of a client's message. */
   grantsMax: 10_000,
   /** The maximum length of an identity provider's redirect query, or of the ticket of a device sign-in. */
   signInCharsMax: 8_192,

@@ -259,7 +259,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
             description: 'The maximum number of sessions from one address. Further sessions are rejected with `BUSY`.',
           }),
           waitingPerAddress: z.int().min(1).optional().meta({
-            default: '9 000',
+            default: '45 000',
             description:
               'The maximum number of queued checkouts from one address for one feature. Further checkouts are not queued.',
           }),

@@ -132,10 +132,14 @@ struct buffer requests_resume(const struct session *session) {
   return out;
 }
 
+/** The most grants that a heartbeat may list. */
+enum { IDLE_GRANTS_MAX = 10000 };
+
 static void put_idle(struct buffer *out, const struct session *session) {
   size_t count = 0;
   for (const struct holding *holding = session->calls->holdings->first; holding != NULL; holding = holding->next) {
     if (!holding->is_live || holding->active_at_ms == LONG_AGO_MS) continue;
+    if (count == IDLE_GRANTS_MAX) break;
     if (count++ == 0) json_open(out, "idle", '[');
     json_open(out, NULL, '{');
     json_put_text(out, "grant", holding->id);

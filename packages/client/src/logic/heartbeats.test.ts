@@ -1,5 +1,6 @@
 import { seededRandom } from '@lic/testkit/internal';
 import { expect, test } from 'vitest';
+import { LogicWorld } from '../testing/logic-world.ts';
 import { Entropy } from './entropy.ts';
 import { Heartbeats } from './heartbeats.ts';
 
@@ -76,4 +77,15 @@ test('unanswered heartbeats are forgotten, oldest first', () => {
   expect(answered(50)).toBe(undefined);
   expect(answered(99)).toBe(99);
   expect(heartbeats.oldestOutMs()).toBe(100);
+});
+
+test('a burst of queued checkouts needs two heartbeats', () => {
+  const world = new LogicWorld({ features: [{ name: 'compare', count: 1 }], leaseMs: 10_000 });
+  world.triad.setLeader(1);
+  const client = world.client();
+  client.hold();
+  for (let at = 0; at < 20; at++) client.checkout({ waitMs: 60_000 });
+  world.run(1_000);
+  expect(client.queuePositions).toHaveLength(20);
+  expect(client.sent.filter(({ message }) => message.t === 'heartbeat')).toHaveLength(2);
 });

@@ -19,6 +19,7 @@ export class Heartbeats {
   #number = 0;
   #lastMs = -Infinity;
   #isForced = false;
+  #isLeaseWanted = false;
   /** How early the next heartbeat is sent, ms. */
   #soonerMs = 0;
   /** The session's shortest lease, from the newest answer, ms. The lease of a queue entry is known only from there. */
@@ -42,6 +43,11 @@ export class Heartbeats {
     this.#isForced = true;
   }
 
+  /** Makes the next heartbeat due as soon as none is unanswered, so that a burst of queued checkouts needs few. */
+  askForLease(): void {
+    this.#isLeaseWanted = true;
+  }
+
   /** Forgets the heartbeats of an earlier connection. */
   reset(): void {
     this.#outstanding.clear();
@@ -52,7 +58,7 @@ export class Heartbeats {
    * up to two rounds earlier. It is due much sooner if a heartbeat is unanswered, or the server has no quorum.
    */
   dueMs(leaseMs: number, confirmedMs: number, hasNoQuorum: boolean): number {
-    if (this.#isForced) return -Infinity;
+    if (this.#isForced || (this.#isLeaseWanted && this.#outstanding.size === 0)) return -Infinity;
     const quarterMs = leaseMs / 4;
     const regularMs = Math.max(confirmedMs, this.#lastMs) + quarterMs - this.#soonerMs;
     if (!hasNoQuorum && this.#outstanding.size === 0) return regularMs;
@@ -63,6 +69,7 @@ export class Heartbeats {
     this.#number += 1;
     this.#lastMs = nowMs;
     this.#isForced = false;
+    this.#isLeaseWanted = false;
     this.#outstanding.set(this.#number, nowMs);
     const [oldest = 0] = this.#outstanding.keys();
     if (this.#outstanding.size > outstandingMax) this.#outstanding.delete(oldest);

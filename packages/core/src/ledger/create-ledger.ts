@@ -197,6 +197,7 @@ export function createLedger(
       const session = state.sessionsById.get(id);
       return session === undefined ? [] : grantsOf(session).map(viewGrant);
     },
+    grantCountOf: (id) => state.sessionsById.get(id)?.grants ?? 0,
     grants: () => viewAll(state),
     namedSeats: () => viewNamedSeats(state),
     userKey: (user) => userKey(state, user),

@@ -83,6 +83,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   borrow(id: string): GrantView | undefined;
   /** The session's grants; O(its grants). */
   grantsOf(session: string): readonly GrantView[];
+  /** The number of the session's grants; O(1). */
+  grantCountOf?(session: string): number;
   /**
    * All grants, iterated lazily, oldest first: those of sessions, then the *lingering* ones, then the *borrowed* ones.
    */

@@ -10,6 +10,7 @@ import {
 import { ledgerLimits } from '../ledger/contract/limits.ts';
 import type { LedgerResult } from '../ledger/contract/replies.ts';
 import { createLedger } from '../ledger/create-ledger.ts';
+import { limited } from '../ledger/testing/denial-cases.ts';
 import { LedgerFixture, type Unstamped } from '../ledger/testing/ledger-fixture.ts';
 import { eventArbitrary, RandomRun } from '../ledger/testing/random-run.ts';
 import { chainStart, hashesOf } from './chain.ts';
@@ -181,6 +182,26 @@ describe('denials in the usage record', () => {
     // One command ends only so many counts.
     const records = [...added(fixture.run({ kind: 'tick' })), ...added(fixture.run({ kind: 'tick' }))];
     expect(records).toEqual([{ ...others, times: 2 * denialsPerAddressMax - 1 }]);
+  });
+
+  it("keep the names of a service's users up to a higher limit, and take no room from others", { tags: 'slow' }, () => {
+    const { fixture, ask } = setUp();
+    const service = fixture.client('service');
+    service.take('compare');
+    const address = '10.1.2.3';
+    const askFor = (user: string) =>
+      added(fixture.run(service.checkoutCommand('compare', { count: 2, user, address })));
+    const users = ledgerLimits.denialsPerAddressMax + 1;
+    for (let i = 1; i < users; i++) askFor(`user-${i}`);
+    expect(askFor('last')).toMatchObject([{ user: 'last', via: 'user-service' }]);
+    expect(ask(2, address)).toMatchObject([denied]);
+    for (const limit of ['serviceDenialsPerAddressMax', 'serviceDenialsJoinedMax'] as const) {
+      limited(limit, users, () => {
+        const result = fixture.run(service.checkoutCommand('compare', { count: 2, user: limit, address }));
+        expect(added(result)).not.toContainEqual(expect.objectContaining({ user: limit }));
+        return result.reply;
+      });
+    }
   });
 
   it('are bounded over all addresses, too', { tags: 'slow' }, async () => {

@@ -7,8 +7,8 @@ export interface ClientLimits {
   /** The maximum number of concurrent sessions from one address. */
   readonly sessionsPerAddress: number;
   /**
-   * The maximum number of checkouts from one address that wait for one feature. The queue of a feature has at most 10
-   * 000 entries.
+   * The maximum number of checkouts from one address that wait for one feature. The queue of a feature has at most
+   * 50 000 entries.
    */
   readonly waitingPerAddress: number;
   /** The maximum number of requests in flight on one connection. Further requests wait. */

@@ -140,8 +140,8 @@ export const limitTable = {
   quotas: {
     sessionsPerAddress: [25_000, 'sessions per address', 'new sessions are rejected'],
     waitingPerAddress: [
-      9_000,
-      "entries per address in a feature's queue of 10 000",
+      45_000,
+      "entries per address in a feature's queue of 50 000",
       'a checkout is granted or denied immediately',
     ],
     limitWaitersPerAddress: [

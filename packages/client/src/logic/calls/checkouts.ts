@@ -36,8 +36,8 @@ interface Checkout extends CheckoutCall {
   isQueued: boolean;
   /** Whether the product has aborted the checkout. A seat that is granted afterwards is given back. */
   isAbandoned: boolean;
-  /** Whether an aborted checkout has got seats ahead of this request, which may be denied for lack of them. */
-  isDisplaced: boolean;
+  /** The number of displacements before this request. After a further one, it may be denied for lack of those seats. */
+  displacementsBefore: number;
 }
 
 /** A client's pending checkouts. They outlive a session, and move to the next one. */
@@ -55,7 +55,12 @@ export class Checkouts {
   readonly #postponed = new SmallMap<CallId, CheckoutCall & { readonly untilMs: number }>();
   /** A lower bound for the deadlines of all checkouts, monotonic ms. */
   #nextDeadlineMs = Infinity;
+  /** A lower bound for the times at which postponed checkouts are due, monotonic ms. */
+  #nextDueMs = Infinity;
   #wantedCount = 0;
+  /** How often seats were granted that no call took. */
+  #displacements = 0;
+  #controlWaitMs = 0;
   /** The latest consumption. Its units are given back if the product aborts the call in the step that answers it. */
   #lastConsumed: { readonly call: CallId; readonly use: PoolUse } | undefined;
 
@@ -78,14 +83,18 @@ export class Checkouts {
   }
 
   get nextDeadlineMs(): number {
-    let nextMs = this.#nextDeadlineMs;
-    for (const { untilMs } of this.#postponed.values()) nextMs = Math.min(nextMs, untilMs);
-    return nextMs;
+    return this.hasPostponed ? Math.min(this.#nextDeadlineMs, this.#nextDueMs) : this.#nextDeadlineMs;
   }
 
   /** Removes the postponed checkouts that are due. The caller begins them again. */
   takeDue(nowMs: number): CheckoutCall[] {
-    const due = [...this.#postponed.values()].filter(({ untilMs }) => untilMs <= nowMs);
+    if (nowMs < this.#nextDueMs) return [];
+    const due: CheckoutCall[] = [];
+    this.#nextDueMs = Infinity;
+    for (const checkout of this.#postponed.values()) {
+      if (checkout.untilMs <= nowMs) due.push(checkout);
+      else this.#nextDueMs = Math.min(this.#nextDueMs, checkout.untilMs);
+    }
     for (const { call } of due) this.#postponed.delete(call);
     return due;
   }
@@ -106,8 +115,9 @@ export class Checkouts {
       request,
       isQueued: false,
       isAbandoned: false,
-      isDisplaced: false,
+      displacementsBefore: this.#displacements,
     });
+    this.#controlWaitMs = controlWaitMs;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nowMs + Math.min(controlWaitMs, seekMsMax(wanted)));
   }
 
@@ -169,7 +179,7 @@ export class Checkouts {
 
   /** Notes that seats which no call takes were granted ahead of all checkouts that are not queued. */
   displace(): void {
-    for (const later of this.#byCall.values()) later.isDisplaced = !later.isQueued;
+    this.#displacements += 1;
   }
 
   /** Completes a borrow. Returns whether a call took the token. */
@@ -207,10 +217,9 @@ export class Checkouts {
     if (!checkout.isQueued) {
       checkout.isQueued = true;
       checkout.queuedMs ??= nowMs;
-      checkout.isDisplaced = false;
       this.#queued.set(seq, checkout);
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, Math.max(nowMs, waitEndMs(checkout)));
-      session.heartbeats.force();
+      session.heartbeats.askForLease();
     }
     const status = { position: place.position, ...(place.isAtLimit && { isAtLimit: true }) };
     if (checkout.isAbandoned) this.#cancel(checkout, session);
@@ -224,7 +233,7 @@ export class Checkouts {
   denied({ seq, request }: Answered, denial: WireDenial, session: Session, nowMs: number): void {
     const checkout = this.#take(seq, request);
     if (checkout === undefined || checkout.isAbandoned) return;
-    if (checkout.isDisplaced) {
+    if (!checkout.isQueued && checkout.displacementsBefore < this.#displacements) {
       this.#ask(checkout, session, nowMs);
       return;
     }
@@ -232,6 +241,7 @@ export class Checkouts {
     const opensInMs = Math.max(denial.leftMs ?? 0, openingPauseMsMin);
     if (denial.code === 'NOT_OPEN_YET' && nowMs + opensInMs < startedMs + wanted.waitMs) {
       this.#postponed.set(call, { call, wanted, startedMs, queuedMs, untilMs: nowMs + opensInMs });
+      this.#nextDueMs = Math.min(this.#nextDueMs, nowMs + opensInMs);
       this.#emit({ kind: 'queued', call, status: { position: 1, opensInMs } });
     } else this.#fail(checkout, { code: 'DENIED', denial });
   }
@@ -341,10 +351,11 @@ export class Checkouts {
     // A queued checkout looks for a server from now on; any other checkout keeps the start time of its call.
     if (checkout.isQueued) checkout.seekingSinceMs = nowMs;
     checkout.isQueued = false;
-    checkout.isDisplaced = false;
+    checkout.displacementsBefore = this.#displacements;
     checkout.request = session.requests.add(bodyOf(checkout.wanted, leftMs), checkout.call);
     this.#put(checkout);
-    this.#nextDeadlineMs = -Infinity;
+    const seekEndMs = checkout.seekingSinceMs + Math.min(this.#controlWaitMs, seekMsMax(checkout.wanted));
+    this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, seekEndMs);
   }
 
   #find(seq: number, request: Request | undefined): Checkout | undefined {

@@ -1,12 +1,13 @@
 import { type EndReason, SeatTally } from '@lic/core';
 import { ledgerLimits } from '@lic/core/internal';
 import { SmallMap } from '@lic/interfaces/internal';
-import type { WireGrant } from '@lic/protocol/internal';
+import { protocolLimits, type WireGrant } from '@lic/protocol/internal';
 import type { Clocks, WantedFeature } from '../inputs.ts';
 import type { Emit, GrantEvent } from '../outputs.ts';
 import { clockSkewGraceMs, clockSkewMsMax } from '../timing.ts';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Licensed } from './known-license.ts';
+import { Minimum } from './minimum.ts';
 
 /** The time for which a client can do without a server. */
 export interface Lease {
@@ -44,8 +45,9 @@ export class Holdings {
   /** When clock skew was detected, monotonic ms. Nothing is held until the next confirmation. */
   #skewedSinceMs: number | null = null;
   #isReconnecting = false;
-  #shortestLeaseMs: number | undefined;
-  #validUntilMs: number | undefined;
+  readonly #leases = new Minimum();
+  readonly #validities = new Minimum();
+  #lostCount = 0;
   #hasActivity = false;
 
   constructor(emit: Emit) {
@@ -93,23 +95,12 @@ export class Holdings {
 
   /** The shortest lease of all grants, ms; Infinity without any. */
   get shortestLeaseMs(): number {
-    if (this.#shortestLeaseMs === undefined) {
-      this.#shortestLeaseMs = Infinity;
-      for (const { leaseMs } of this.#active.values()) {
-        if (leaseMs < this.#shortestLeaseMs) this.#shortestLeaseMs = leaseMs;
-      }
-    }
-    return this.#shortestLeaseMs;
+    return this.#leases.value;
   }
 
   /** The earliest `validUntilMs` of all grants; Infinity without any. */
   get validUntilMs(): number {
-    if (this.#validUntilMs === undefined) {
-      this.#validUntilMs = Infinity;
-      for (const { validUntilMs } of this.#active.values())
-        this.#validUntilMs = Math.min(this.#validUntilMs, validUntilMs);
-    }
-    return this.#validUntilMs;
+    return this.#validities.value;
   }
 
   /**
@@ -141,8 +132,9 @@ export class Holdings {
     const holding = newHolding(grant, licensed?.coverage);
     holding.request = request;
     this.#active.set(id, holding);
+    this.#leases.add(leaseMs);
+    this.#validities.add(holding.validUntilMs);
     this.relicense(holding, licensed);
-    if (this.#shortestLeaseMs !== undefined) this.#shortestLeaseMs = Math.min(this.#shortestLeaseMs, leaseMs);
     return holding;
   }
 
@@ -150,12 +142,12 @@ export class Holdings {
   relicense(holding: Holding, licensed: Licensed | undefined): void {
     const seats = this.seatsBeside(holding.request);
     if (holding.licensed !== undefined) seats.remove(holding.licensed.coverage.use);
-    if (holding.validUntilMs === this.#validUntilMs && holding.validUntilMs < Infinity) this.#validUntilMs = undefined;
     holding.licensed = licensed;
     if (licensed === undefined) return;
     seats.add(licensed.coverage.use);
+    this.#validities.remove(holding.validUntilMs);
     holding.validUntilMs = licensed.coverage.validUntilMs;
-    if (this.#validUntilMs !== undefined) this.#validUntilMs = Math.min(this.#validUntilMs, holding.validUntilMs);
+    this.#validities.add(holding.validUntilMs);
   }
 
   /** Whether heartbeats must report idle times. */
@@ -163,12 +155,13 @@ export class Holdings {
     return this.#hasActivity;
   }
 
-  /** Idle times of grants whose product reports activity. */
+  /** Idle times of grants whose product reports activity: the oldest grants, as many as a heartbeat may list. */
   idle(nowMs: number): readonly { readonly grant: string; readonly ms: number }[] {
     if (!this.#hasActivity) return [];
-    return this.all().flatMap(({ id: grant, activeMs }) =>
+    const times = this.all().flatMap(({ id: grant, activeMs }) =>
       activeMs === null ? [] : [{ grant, ms: Math.max(0, Math.round(nowMs - activeMs)) }],
     );
+    return times.slice(0, protocolLimits.grantsMax);
   }
 
   /** Records activity. Called very often, so it must be cheap. */
@@ -183,7 +176,9 @@ export class Holdings {
     holding.end = note === undefined ? { code } : { code, note };
     this.#active.delete(holding.id);
     this.relicense(holding, undefined);
-    if (holding.leaseMs === this.#shortestLeaseMs) this.#shortestLeaseMs = undefined;
+    this.#leases.remove(holding.leaseMs);
+    this.#validities.remove(holding.validUntilMs);
+    if (holding.isLost) this.#lostCount -= 1;
     this.#notify(holding, { type: 'ended', ...holding.end });
   }
 
@@ -199,10 +194,11 @@ export class Holdings {
       this.#extendedMs = Math.max(this.#extendedMs, sentMs + Math.min(extensionMs, ledgerLimits.leaseExtensionMsMax));
     if (sentMs <= this.#confirmedMs) return;
     this.#confirmedMs = sentMs;
-    if (this.#isReconnecting) return;
+    if (this.#isReconnecting || this.#lostCount === 0) return;
     for (const holding of this.#active.values()) {
       if (!holding.isLost || !this.holds(holding, clocks)) continue;
       holding.isLost = false;
+      this.#lostCount -= 1;
       this.#notify(holding, { type: 'resumed' });
     }
   }
@@ -224,6 +220,7 @@ export class Holdings {
   resumed(): void {
     if (!this.#isReconnecting || this.#skewedSinceMs !== null) return;
     this.#isReconnecting = false;
+    this.#lostCount = 0;
     for (const holding of this.all()) {
       holding.isLost = false;
       this.#notify(holding, { type: 'resumed' });
@@ -239,10 +236,11 @@ export class Holdings {
       this.#extendedMs = -Infinity;
       this.reconnecting();
     }
-    if (this.hasLost(clocks.monotonicMs)) {
+    if (this.#lostCount < this.size && this.hasLost(clocks.monotonicMs)) {
       for (const holding of this.all()) {
         if (holding.isLost || clocks.monotonicMs < this.#lossMs(holding)) continue;
         holding.isLost = true;
+        this.#lostCount += 1;
         this.#notify(holding, { type: 'lost' });
       }
     }
@@ -254,6 +252,7 @@ export class Holdings {
     if (this.#active.size === 0) return Infinity;
     const nextMs = this.#nextLossMs();
     if (nextMs > nowMs) return nextMs;
+    if (this.#lostCount === this.size) return Infinity;
     let earliestMs = Infinity;
     for (const holding of this.#active.values()) {
       if (!holding.isLost) earliestMs = Math.min(earliestMs, this.#lossMs(holding));

@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
+import { licenseLimits } from '../../license/license.ts';
+import { recoverVersion, serviceLimitsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type CheckoutOptions, LedgerFixture, secretHash, type TestClient } from '../testing/ledger-fixture.ts';
 
-const { bookingsPerKeyMax, endsPerCommandMax, featuresPerCheckoutMax, grantsPerSessionMax } = ledgerLimits;
+const { bookingsPerKeyMax, endsPerCommandMax, featuresPerCheckoutMax, smallGrantsPerSessionMax } = ledgerLimits;
 const cad = { name: 'cad', count: 1 };
 const uncounted = Array.from({ length: featuresPerCheckoutMax }, (_, at) => ({
   name: `f${at}`,
@@ -23,7 +24,7 @@ it('limits the grants and queue entries that a session has at one time', { tags:
   const fixture = new LedgerFixture([cad, ...uncounted], unrecorded);
   const ann = fixture.client('ann');
   const grant = ann.take('cad');
-  for (let held = 1; held < grantsPerSessionMax - 3; held++) ann.take('f0');
+  for (let held = 1; held < smallGrantsPerSessionMax - 3; held++) ann.take('f0');
   fixture.run({ kind: 'raiseVersion', ledgerVersion: termsVersion });
   ann.checkout('cad', { waitMs: 1000 });
   const waiting = ann.seq;
@@ -33,6 +34,19 @@ it('limits the grants and queue entries that a session has at one time', { tags:
   ann.cancel(waiting);
   ann.checkin(grant);
   expect(checkOut(ann, 2).kind).toBe('granted');
+  expect(ann.checkout('f0')).toMatchObject(tooMany);
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: serviceLimitsVersion });
+  expect(checkOut(ann, 3).kind).toBe('granted');
+});
+
+it('gives a session no more grants with vendor data than the answer to a resume can list', { tags: 'slow' }, () => {
+  const vendorData = '€'.repeat(licenseLimits.vendorDataCharsMax);
+  const fixture = new LedgerFixture([{ name: 'f0', count: 'uncounted', vendorData }]);
+  const ann = fixture.client('ann');
+  const fitting = Math.floor(ledgerLimits.listedGrantsBytesMax / Buffer.byteLength(vendorData));
+  const replies = Array.from({ length: fitting }, () => ann.checkout('f0'));
+  expect(replies.at(-1)).toMatchObject(tooMany);
+  expect(fixture.ledger.grantCountOf?.(ann.session)).toBeGreaterThan(0.95 * fitting);
 });
 
 it('limits the bookings and queue entries under a key, but not the draws', () => {

@@ -25,6 +25,7 @@ import { fittingSources, sourcesInForce } from '../pools/sources.ts';
 import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
+import { grantsPerSessionMax, queuePerFeatureMax } from './checkout-limits.ts';
 import {
   firstOffered,
   firstOwnReserved,
@@ -160,12 +161,9 @@ function admit(state: LedgerState, session: Session, command: CheckoutCommand, n
   if (isClosed(state, feature.name)) return denyClosed(state, command);
   if (command.isHalted === true && state.version >= recoverVersion)
     return deny('STATE_DIFFERS', command, 'Two servers disagree about who holds what.');
-  if (session.grants + session.queued >= ledgerLimits.grantsPerSessionMax)
-    return deny(
-      'TOO_MANY_GRANTS',
-      command,
-      `The limit of one client is ${ledgerLimits.grantsPerSessionMax} checkouts.`,
-    );
+  const grantsMax = grantsPerSessionMax(state);
+  if (session.grants + session.queued >= grantsMax)
+    return deny('TOO_MANY_GRANTS', command, `The limit of one client is ${grantsMax} checkouts.`);
   return (command.book === true && denyMoreBookings(state, command)) || feature;
 }
 
@@ -247,7 +245,7 @@ function queueOrDeny(state: LedgerState, command: CheckoutCommand, candidates: C
   const beyond = exceededWaiting(state, verdict, allowed, claim);
   if (beyond !== undefined) return denied(denyMax(beyond.counted, command, beyond.name));
   const queued = feature.queue.checkouts.length;
-  if (queued - feature.queue.admitted < ledgerLimits.queuePerFeatureMax)
+  if (queued - feature.queue.admitted < queuePerFeatureMax(state))
     return { kind: 'wait', feature, need, count: claim.count };
   const what = `${queued} checkouts wait for "${command.feature}".`;
   return denied(deny('QUEUE_FULL', command, what, seatFacts(inForce, queued)));

@@ -1,7 +1,6 @@
 import { resizeBooking } from '../bookings/booked-seats.ts';
 import type { CheckoutCommand, CheckoutItem } from '../commands/commands.ts';
 import { termsVersion } from '../contract/ledger-versions.ts';
-import { ledgerLimits } from '../contract/limits.ts';
 import { withRule } from '../denials/deciding-rule.ts';
 import { deny } from '../denials/deny.ts';
 import { denyHopeless } from '../denials/hopeless-denials.ts';
@@ -11,6 +10,7 @@ import { lingersFor, relinger } from '../pools/lingering.ts';
 import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Linger, Session } from '../state/records.ts';
+import { grantsPerSessionMax } from './checkout-limits.ts';
 import { type Decision, decideCheckout, isLackOfSeats, requestOf } from './decide-checkout.ts';
 import { dropGrant, takeGrant } from './grants.ts';
 
@@ -56,8 +56,9 @@ export function decideAll(state: LedgerState, session: Session, command: Checkou
   const invalid = findInvalid(command);
   if (invalid !== undefined)
     return { kind: 'deny', denial: withRule(state, deny('INVALID_REQUEST', command, invalid)) };
-  if (session.grants + session.queued + more.length >= ledgerLimits.grantsPerSessionMax) {
-    const what = `The limit of one client is ${ledgerLimits.grantsPerSessionMax} checkouts.`;
+  const grantsMax = grantsPerSessionMax(state);
+  if (session.grants + session.queued + more.length >= grantsMax) {
+    const what = `The limit of one client is ${grantsMax} checkouts.`;
     return { kind: 'deny', denial: withRule(state, deny('TOO_MANY_GRANTS', command, what)) };
   }
   const trial = new Trial(state, session);

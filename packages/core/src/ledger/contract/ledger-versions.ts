@@ -111,6 +111,9 @@ export const inheritedDrainVersion = 16;
 /** A checkout or consumption may name its `user`, `project` and `label`, and a personal key may be a service's. */
 export const holderFieldsVersion = 16;
 
+/** A session and a queue have the limits that a service needs, and denials for a service's users keep their names. */
+export const serviceLimitsVersion = 16;
+
 /** The settings may change after forming. Adds `configure`, `retireSettings` and `prolongWait`. */
 export const changedSettingsVersion = 16;
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createLedger } from '../create-ledger.ts';
+import { limited } from '../testing/denial-cases.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { ledgerLimits } from './limits.ts';
 
@@ -18,11 +19,13 @@ describe('limits', () => {
   it('several features at once count against the limit of one client, each as a grant', () => {
     const fixture = new LedgerFixture(['compare', 'merge', 'print'].map((name) => ({ name, count: 'uncounted' })));
     const a = fixture.client('a');
-    for (let i = 0; i < ledgerLimits.grantsPerSessionMax - 2; i++) a.take('compare');
+    a.take('compare');
     const more = ['merge', 'print'].map((feature) => ({ feature, count: 1 }));
-    expect(a.checkout('compare', { more })).toMatchObject({ kind: 'denied', denial: { code: 'TOO_MANY_GRANTS' } });
-    a.take('compare', { more: more.slice(1) });
-    expect(fixture.ledger.grantsOf(a.session)).toHaveLength(ledgerLimits.grantsPerSessionMax);
+    const checkOut = (features: typeof more) =>
+      limited('grantsPerSessionMax', 3, () => a.checkout('compare', { more: features }));
+    expect(checkOut(more)).toMatchObject({ kind: 'denied', denial: { code: 'TOO_MANY_GRANTS' } });
+    checkOut(more.slice(1));
+    expect(fixture.ledger.grantsOf(a.session)).toHaveLength(3);
   });
 
   it('a queue has a limited number of entries', () => {

@@ -5,9 +5,18 @@ export const ledgerLimits = {
   /** Concurrent sessions; one more is denied `TOO_MANY_SESSIONS`. */
   sessionsMax: 1_000_000,
   /** Grants and queue entries of one session; one more is denied `TOO_MANY_GRANTS`. */
-  grantsPerSessionMax: 10_000,
+  grantsPerSessionMax: 40_000,
+  /** The value that replaces `grantsPerSessionMax` before ledger version 16. */
+  smallGrantsPerSessionMax: 10_000,
+  /**
+   * The size of a session's grants in the answer to a resume, which must fit a frame. It lowers `grantsPerSessionMax`
+   * under a license with long names or vendor data.
+   */
+  listedGrantsBytesMax: 15 * 1024 * 1024,
   /** Waiting entries of one feature; one more is denied `QUEUE_FULL`. */
-  queuePerFeatureMax: 10_000,
+  queuePerFeatureMax: 50_000,
+  /** The value that replaces `queuePerFeatureMax` before ledger version 16. */
+  smallQueuePerFeatureMax: 10_000,
   /**
    * Checkouts of one feature that wait or have waited for a `max` rule; one more is denied `QUEUE_FULL`. They don't
    * count toward `queuePerFeatureMax`, even after they have joined the queue.
@@ -49,6 +58,10 @@ export const ledgerLimits = {
   denialsJoinedMax: 10_000,
   /** The limit on distinct denials that are counted for one address, which may be a terminal server or a build farm. */
   denialsPerAddressMax: 1000,
+  /** Replaces `denialsJoinedMax` for the denials of services' users, which are counted separately. */
+  serviceDenialsJoinedMax: 100_000,
+  /** Replaces `denialsPerAddressMax` for the denials of services' users. */
+  serviceDenialsPerAddressMax: 40_000,
   /** The maximum number of grants that one command may name. */
   grantsPerCommandMax: 10_000,
   /**

@@ -3,7 +3,7 @@ import type { DenialCode } from '../contract/denial-codes.ts';
 import { boundedDenialsVersion, holderFieldsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { HolderIdentity } from '../state/holder-identity.ts';
-import type { LedgerState } from '../state/ledger-state.ts';
+import type { DeniedCounts, LedgerState } from '../state/ledger-state.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { DeniedCheckout } from '../state/standalone-records.ts';
@@ -30,8 +30,8 @@ const several = '*';
 /**
  * Records a denial. Equal denials within `denialsJoinedMs` are counted and recorded together, so that a client that
  * repeats its request does not fill the usage record (docs/reference/usage-record.md, Records). Beyond
- * `denialsPerAddressMax` different denials, all further ones of an address are counted together. Labels make no
- * difference, so only the first record has one.
+ * `denialsPerAddressMax` different denials, all further ones of an address are counted together. A service's users
+ * have higher limits of their own. Labels make no difference, so only the first record has one.
  */
 export function noteDenial(
   state: LedgerState,
@@ -52,8 +52,8 @@ export function noteDenial(
     ? [user, host, feature, version, count, code, address]
     : [user, host, feature, version, count, code, address, project, via];
   if (isCounted(state, withAddress)) return;
-  if (hasRoomFor(state, address)) recordFirst(state, withAddress, label);
-  else if (state.denied.size < ledgerLimits.denialsJoinedMax)
+  if (hasRoomFor(state, withAddress)) recordFirst(state, withAddress, label);
+  else if (state.deniedCounts.own.total < ledgerLimits.denialsJoinedMax)
     countDenial(state, [several, address, several, '', 1, code, address]);
   else countDenial(state, [several, several, several, '', 1, code, '']);
 }
@@ -81,12 +81,24 @@ export function newDenied(fields: FieldsOf<'denied'>): DeniedCheckout {
 /** Adds a count to the indexes. */
 export function linkDenied(state: LedgerState, denied: DeniedCheckout): void {
   state.deniedByKey.set(denied.key, denied);
-  addToAddress(state, denied.key, 1);
+  addToCounts(state, denied.key, 1);
 }
 
-function hasRoomFor(state: LedgerState, address: string): boolean {
-  const { denialsJoinedMax, denialsPerAddressMax } = ledgerLimits;
-  return state.denied.size < denialsJoinedMax && (state.deniedByAddress.get(address) ?? 0) < denialsPerAddressMax;
+function hasRoomFor(state: LedgerState, denied: Denied): boolean {
+  const counts = countsFor(state, denied);
+  const ofAddress = counts.byAddress.get(addressOf(denied) ?? '') ?? 0;
+  return counts === state.deniedCounts.own
+    ? counts.total < ledgerLimits.denialsJoinedMax && ofAddress < ledgerLimits.denialsPerAddressMax
+    : counts.total < ledgerLimits.serviceDenialsJoinedMax && ofAddress < ledgerLimits.serviceDenialsPerAddressMax;
+}
+
+function countsFor({ deniedCounts }: LedgerState, denied: Denied): DeniedCounts {
+  const [, , , , , , , , via = ''] = denied;
+  return via === '' ? deniedCounts.own : deniedCounts.ofServices;
+}
+
+function addressOf([, , , , , , address]: Denied): string | undefined {
+  return address;
 }
 
 function countDenial(state: LedgerState, denied: Denied): void {
@@ -118,15 +130,18 @@ function endCount(state: LedgerState, key: string): void {
   if (denied.times > 0) emitDenied(state, JSON.parse(key) as Denied, denied.times);
   state.delete(denied);
   state.deniedByKey.delete(key);
-  addToAddress(state, key, -1);
+  addToCounts(state, key, -1);
 }
 
-function addToAddress({ deniedByAddress }: LedgerState, key: string, more: 1 | -1): void {
-  const [, , , , , , address] = JSON.parse(key) as Denied;
+function addToCounts(state: LedgerState, key: string, more: 1 | -1): void {
+  const denied = JSON.parse(key) as Denied;
+  const counts = countsFor(state, denied);
+  counts.total += more;
+  const address = addressOf(denied);
   if (address === undefined) return;
-  const count = (deniedByAddress.get(address) ?? 0) + more;
-  if (count === 0) deniedByAddress.delete(address);
-  else deniedByAddress.set(address, count);
+  const count = (counts.byAddress.get(address) ?? 0) + more;
+  if (count === 0) counts.byAddress.delete(address);
+  else counts.byAddress.set(address, count);
 }
 
 function emitDenied(state: LedgerState, denied: Denied, times: number, label?: string): void {

@@ -3,9 +3,9 @@ import { needOf } from '../pools/claims.ts';
 import { isSameUser } from '../pools/holders.ts';
 import { holdersSearchedMax } from '../pools/pools.ts';
 import { fittingSources } from '../pools/sources.ts';
-import { grantsOf, queuedCheckoutsOf } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Pool, QueuedCheckout, Session } from '../state/records.ts';
+import { type GrantGroup, groupedHoldingsOf } from './grouped-holdings.ts';
 
 /** What a request lacks. */
 export interface Shortage {
@@ -14,7 +14,7 @@ export interface Shortage {
   readonly isLimit: boolean;
 }
 
-/** A grant or a queue entry of a session, as far as its reclaim depends on it. */
+/** Grants or queue entries of a session that a reclaim treats alike. */
 export interface Holding {
   readonly leaseMs: number;
   /** The silence after which a reclaim ends it, with the lease extension in force, ms. */
@@ -30,7 +30,7 @@ export interface Holding {
 
 /** The ledger's views for a request that sessions of the same user stand in the way of. */
 export interface HoldingViews {
-  /** The grants and queue entries of a session. O(their number). */
+  /** The grants and queue entries of a session. O(their number) after they have changed, otherwise O(its pools). */
   holdingsOf(session: string, shortage: Shortage): readonly Holding[];
   /** The sessions of this user and host that may have a holding in the way. O(`holdersSearchedMax`) for each pool. */
   sessionsInTheWay(who: Pick<Session, 'user' | 'host'>, shortage: Shortage): ReadonlySet<string>;
@@ -42,10 +42,10 @@ export function holdingsOf(state: LedgerState, id: string, shortage: Shortage): 
   if (session === undefined) return [];
   const { extraHoldMs } = state.leases;
   const pools = poolsOf(state, shortage);
-  const ofGrant = ({ leaseMs, holdMs, pool, count, booked }: Grant): Holding => ({
+  const ofGrant = ({ first: { leaseMs, holdMs, pool, count, booked }, otherSeats }: GrantGroup): Holding => ({
     leaseMs,
     holdMs: holdMs + extraHoldMs,
-    taken: { seats: count, pool: pool.serial, poolSeats: pool.count },
+    taken: { seats: count + otherSeats, pool: pool.serial, poolSeats: pool.count },
     isBooking: booked !== undefined,
     awaitsLease: pool.awaitsLease,
     isInTheWay: pools.has(pool),
@@ -57,7 +57,8 @@ export function holdingsOf(state: LedgerState, id: string, shortage: Shortage): 
     awaitsLease: feature.sources.some(({ pool }) => pool.awaitsLease),
     isInTheWay: shortage.isLimit && shortage.items.some((item) => item.feature === feature.name),
   });
-  return [...grantsOf(session).map(ofGrant), ...queuedCheckoutsOf(session).map(ofEntry)];
+  const { grants, entries } = groupedHoldingsOf(state, session);
+  return [...grants.map(ofGrant), ...entries.map(ofEntry)];
 }
 
 /** See {@link HoldingViews.sessionsInTheWay}. */

@@ -64,6 +64,14 @@ export interface LeaseBounds {
   readonly extraHoldMs: number;
 }
 
+/** A number of distinct denials that are being counted. */
+export interface DeniedCounts {
+  total: number;
+  readonly byAddress: Map<string, number>;
+}
+
+const newDeniedCounts = (): DeniedCounts => ({ total: 0, byAddress: new Map() });
+
 /** The license files of one command. */
 export interface LicenseSet {
   readonly licenses: readonly License[];
@@ -155,8 +163,8 @@ export class LedgerState extends LedgerGlobals {
   readonly lingerEnds = new IndexedHeap<Linger>(this.steps.isDueEarlier);
   readonly borrowsById = new IdIndex<Borrow>();
   readonly deniedByKey = new Map<string, DeniedCheckout>();
-  /** The number of entries in `deniedByKey` for each address. */
-  readonly deniedByAddress = new Map<string, number>();
+  /** The entries in `deniedByKey` that are for a client's own user, and those for a service's users. */
+  readonly deniedCounts = { own: newDeniedCounts(), ofServices: newDeniedCounts() };
   /** Borrows, ordered by the time at which their seats become free. */
   readonly borrowEnds = new IndexedHeap<Borrow>(
     (a, b) => a.freeMs < b.freeMs || (a.freeMs === b.freeMs && a.serial < b.serial),

@@ -66,14 +66,20 @@ class Site extends LedgerFixture {
   }
 }
 
+/** The limits that apply instead under earlier ledger versions. */
+const earlierLimits: Partial<Record<keyof typeof ledgerLimits, keyof typeof ledgerLimits>> = {
+  grantsPerSessionMax: 'smallGrantsPerSessionMax',
+  queuePerFeatureMax: 'smallQueuePerFeatureMax',
+};
+
 /** Runs `request` under a lower limit, since the real ones take up to a million records. */
 export function limited(limit: keyof typeof ledgerLimits, value: number, request: () => LedgerReply): LedgerReply {
-  const real = ledgerLimits[limit];
-  Object.assign(ledgerLimits, { [limit]: value });
+  const real = { ...ledgerLimits };
+  Object.assign(ledgerLimits, { [limit]: value, [earlierLimits[limit] ?? limit]: value });
   try {
     return request();
   } finally {
-    Object.assign(ledgerLimits, { [limit]: real });
+    Object.assign(ledgerLimits, real);
   }
 }
 

@@ -1,5 +1,8 @@
 import type { EndReason, GrantView } from '@lic/core';
 
+/** The maximum number of operators' notes in a message that lists a session's grants, so that it fits a frame. */
+export const notesMax = 500;
+
 /** An *ending* grant as it is sent to its client. */
 export interface EndingNotice {
   readonly grant: string;
@@ -21,7 +24,8 @@ export class EndingGrants {
 
   of(session: string): readonly EndingNotice[] {
     const notices = this.#bySession.get(session);
-    return notices === undefined ? none : [...notices.values()];
+    if (notices === undefined) return none;
+    return [...notices.values()].map((one, at) => (at < notesMax ? one : { grant: one.grant, reason: one.reason }));
   }
 
   /** Adds a grant that is ending, and returns the notice for its client. Returns undefined for any other grant. */

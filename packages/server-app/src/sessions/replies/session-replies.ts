@@ -2,6 +2,7 @@ import type { GrantView, LedgerReply, QueueView } from '@lic/core';
 import { wordedDenial, wordedRefusal } from '@lic/core/internal';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import { errorReply } from '../../edge/clients/refusals.ts';
+import { notesMax } from '../holds/ending-grants.ts';
 import { type Claimed, maskedDenial } from './masked-denial.ts';
 
 /** The request that is answered. */
@@ -36,7 +37,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
         t: 'resumed',
         id,
         epoch: reply.epoch,
-        grants: reply.grants.map(wireGrant),
+        grants: listedGrants(reply.grants),
         queue: reply.queue.map(wirePlace),
         ended: reply.ended.map(({ grant, reason }) => ({ grant, reason })),
       };
@@ -73,6 +74,16 @@ export function deniedMessage(
       ...(versions === undefined ? {} : { versions: [...versions] }),
     },
   };
+}
+
+/** All grants of a session. Only the first `notesMax` ending ones have their note. */
+function listedGrants(grants: readonly GrantView[]): WireGrant[] {
+  let notes = 0;
+  return grants.map((grant) => {
+    const { ending } = grant;
+    if (ending?.note === undefined || ++notes <= notesMax) return wireGrant(grant);
+    return wireGrant({ ...grant, ending: { reason: ending.reason } });
+  });
 }
 
 /** A grant as it is sent to its client. */

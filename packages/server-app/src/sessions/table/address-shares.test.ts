@@ -1,4 +1,5 @@
-import type { GrantView, LedgerEvent, QueueView } from '@lic/core';
+import type { GrantView, LedgerEvent, LedgerSummary, QueueView } from '@lic/core';
+import { ledgerLimits, serviceLimitsVersion } from '@lic/core/internal';
 import { limits } from '@lic/overload';
 import { expect, it } from 'vitest';
 import { AddressShares } from './address-shares.ts';
@@ -11,12 +12,16 @@ const queued = (session: string, feature?: string): LedgerEvent => ({
   host: 'h',
 });
 
-function makeShares(standing: readonly QueueView[] = []) {
-  const ledger = {
+function ledgerOf(standing: readonly QueueView[], ledgerVersion: number = serviceLimitsVersion) {
+  return {
     queueOf: (session: string) => standing.filter((place) => place.session === session),
     queueNameOf: (feature: string) => feature,
+    summary: () => ({ ledgerVersion }) as LedgerSummary,
   };
-  return new AddressShares(ledger, { clientLimits: { sessionsPerAddress: 2, waitingPerAddress: 2 } });
+}
+
+function makeShares(standing: readonly QueueView[] = []) {
+  return new AddressShares(ledgerOf(standing), { clientLimits: { sessionsPerAddress: 2, waitingPerAddress: 2 } });
 }
 
 it('limits sessions per address, and frees a slot when one ends', () => {
@@ -68,4 +73,15 @@ it('counts a session of an earlier term once it resumes, and follows it to anoth
   expect(shares.mayWait('10.0.0.1', 'compare')).toBe(false);
   shares.bound('a', '10.0.0.2');
   expect([shares.mayWait('10.0.0.1', 'compare'), shares.mayWait('10.0.0.2', 'compare')]).toEqual([true, false]);
+});
+
+it.each([
+  [serviceLimitsVersion - 1, ledgerLimits.smallQueuePerFeatureMax],
+  [serviceLimitsVersion, ledgerLimits.queuePerFeatureMax],
+])('leaves a tenth of a queue to other addresses under ledger version %i', (version, places) => {
+  const shares = new AddressShares(ledgerOf([], version), {});
+  shares.bound('a', '10.0.0.1');
+  let taken = 0;
+  for (; shares.mayWait('10.0.0.1', 'compare'); taken++) shares.applied(queued('a'));
+  expect(taken).toBe(0.9 * places);
 });

@@ -1,6 +1,9 @@
 import type { Ledger, LedgerEvent, QueueView } from '@lic/core';
+import { ledgerLimits, serviceLimitsVersion } from '@lic/core/internal';
 import { KeyedCounter, limits } from '@lic/overload';
 import { clientLimit, type LimitedOptions } from '../../edge/client-limits.ts';
+
+type SharesLedger = Pick<Ledger, 'queueOf' | 'queueNameOf' | 'summary'>;
 
 type CountedEntry = Pick<QueueView, 'id' | 'session' | 'feature' | 'limit'>;
 
@@ -9,7 +12,7 @@ type CountedEntry = Pick<QueueView, 'id' | 'session' | 'feature' | 'limit'>;
  * count once they have resumed. Requests that are in flight when a quota is reached may exceed it.
  */
 export class AddressShares {
-  readonly #ledger: Pick<Ledger, 'queueOf' | 'queueNameOf'>;
+  readonly #ledger: SharesLedger;
   readonly #options: LimitedOptions;
   readonly #addresses = new Map<string, string>();
   readonly #sessions = new KeyedCounter();
@@ -21,7 +24,7 @@ export class AddressShares {
   readonly #limitEntries = new Set<string>();
 
   /** The limits are read each time, since they may change while the server runs. */
-  constructor(ledger: Pick<Ledger, 'queueOf' | 'queueNameOf'>, options: LimitedOptions) {
+  constructor(ledger: SharesLedger, options: LimitedOptions) {
     this.#ledger = ledger;
     this.#options = options;
   }
@@ -35,8 +38,7 @@ export class AddressShares {
   mayWait(address: string, feature: string): boolean {
     const key = this.#queueKey(address, feature);
     return (
-      this.#waiting.get(key) < clientLimit(this.#options, 'waitingPerAddress') &&
-      this.#limitWaiters.get(key) < limits.quotas.limitWaitersPerAddress
+      this.#waiting.get(key) < this.#waitingMax && this.#limitWaiters.get(key) < limits.quotas.limitWaitersPerAddress
     );
   }
 
@@ -75,6 +77,14 @@ export class AddressShares {
       }
       default:
     }
+  }
+
+  /** While an upgrade is held, queues are shorter, and the default is the same fraction of them. */
+  get #waitingMax(): number {
+    const limit = clientLimit(this.#options, 'waitingPerAddress');
+    const isConfigured = this.#options.clientLimits?.waitingPerAddress !== undefined;
+    if (isConfigured || this.#ledger.summary().ledgerVersion >= serviceLimitsVersion) return limit;
+    return (limit * ledgerLimits.smallQueuePerFeatureMax) / ledgerLimits.queuePerFeatureMax;
   }
 
   #count(session: string, address: string, change: 1 | -1): void {

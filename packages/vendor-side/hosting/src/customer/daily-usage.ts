@@ -29,7 +29,7 @@ interface DailyUsageParts extends DailyUsageOptions {
   readonly runtime: Pick<Runtime, 'now' | 'monotonic'>;
   readonly logger: Logger;
   readonly usage: CustomerStorage['usage'];
-  readonly ledger: () => Pick<Ledger, 'pools' | 'session' | 'grantsOf'>;
+  readonly ledger: () => Pick<Ledger, 'pools' | 'session' | 'grantCountOf'>;
 }
 
 /** What is known of one day, which is numbered from 1970 in UTC. */
@@ -126,7 +126,8 @@ export class DailyUsage {
     if (identity === undefined) return undefined;
     const asker = `${identity.user} on ${identity.host}`;
     const more = message.t === 'checkout' ? (message.more?.length ?? 0) : 0;
-    const request = { asker, session, seq, features: 1 + more, holdsSeats: ledger.grantsOf(session).length > 0 };
+    const holdsSeats = (ledger.grantCountOf?.(session) ?? 0) > 0;
+    const request = { asker, session, seq, features: 1 + more, holdsSeats };
     return this.#currentThrottle().admits(request, this.#parts.runtime.monotonic()) ? undefined : asker;
   }
 

@@ -8,6 +8,9 @@ import lic.client.internal.json.JsonObject;
 
 /** The grants for which the product has reported activity. Any thread may call it. */
 final class Activity {
+  /** The most grants that a heartbeat may list. */
+  private static final int IDLE_GRANTS_MAX = 10_000;
+
   private final Set<Holding> active = new LinkedHashSet<>();
 
   synchronized void add(Holding holding) {
@@ -25,6 +28,9 @@ final class Activity {
   synchronized List<JsonObject> idle(double nowMs) {
     var idle = new ArrayList<JsonObject>();
     for (Holding holding : active) {
+      if (idle.size() == IDLE_GRANTS_MAX) {
+        break;
+      }
       idle.add(
           JsonObject.EMPTY
               .with("grant", holding.grant().id())
