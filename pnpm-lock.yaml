@@ -277,6 +277,9 @@ importers:
       jsondiffpatch:
         specifier: 0.7.7
         version: 0.7.7
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7

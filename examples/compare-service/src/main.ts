@@ -1,9 +1,10 @@
-import { availableParallelism, hostname, userInfo } from 'node:os';
+import { availableParallelism, hostname } from 'node:os';
 import { serve } from '@hono/node-server';
-import { createClient } from '@lic/client';
-import { serversFrom } from '@lic/client/node';
+import { createClient, serversFrom } from '@lic/client/node';
 import { tls } from '@lic/transport-tcp';
 import { wss } from '@lic/transport-ws';
+import { pino } from 'pino';
+import { logCalls } from './call-log.ts';
 import { createCompareService } from './service.ts';
 import { WorkerPool } from './worker-pool.ts';
 
@@ -21,21 +22,27 @@ if (vendorKey === undefined) {
   process.exit(2);
 }
 
-const client = createClient({
+const logger = pino();
+logCalls(logger);
+
+const client = createClient<'compare'>({
   servers,
-  transports: [tls(), wss()],
   vendorKey,
-  identity: { user: userInfo().username, host: hostname() },
-  agent: 'compare-service',
+  transports: [tls(), wss()],
+  identity: { user: 'compare-service', host: hostname() },
+  logger,
 });
+client.connect().catch((error: unknown) => logger.error(error));
+
 const workers = new WorkerPool(new URL('worker.js', import.meta.url), availableParallelism());
 const service = createCompareService({
   client,
-  feature: 'compare',
+  logger,
   compare: (comparison, signal) => workers.compare(comparison, signal),
 });
+// Only on loopback, because the service trusts the user's name that the proxy in front of it sends.
 const server = serve({ fetch: respond, hostname: '127.0.0.1', port: Number(process.env['PORT'] ?? 8080) }, ({ port }) =>
-  process.stdout.write(`compare-service on http://127.0.0.1:${port}\n`),
+  logger.info({ url: `http://127.0.0.1:${port}` }, 'listening'),
 );
 
 async function respond(request: Request): Promise<Response> {
@@ -48,9 +55,9 @@ async function respond(request: Request): Promise<Response> {
 const stopSignals = ['SIGINT', 'SIGTERM'] as const;
 for (const signal of stopSignals) process.on(signal, stop);
 
-/** Closing the client ends all its grants, so the requests finish first. A second signal ends the process at once. */
 function stop(): void {
+  // Without a listener, a second signal ends the process immediately.
   for (const signal of stopSignals) process.off(signal, stop);
   server.close(() => void client.close());
-  process.stdout.write('compare-service is finishing its requests\n');
+  logger.info('finishing the pending requests');
 }

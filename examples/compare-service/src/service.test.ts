@@ -1,6 +1,9 @@
 import { once } from 'node:events';
-import type { Client } from '@lic/client';
+import { setTimeout } from 'node:timers/promises';
+import type { Client } from '@lic/client/node';
 import { startTestServer, type TestServer } from '@lic/server/testing';
+import type { Hono } from 'hono';
+import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { compareDocuments } from './compare.ts';
 import { type CompareServiceOptions, createCompareService } from './service.ts';
@@ -13,49 +16,80 @@ afterEach(() => server.stop());
 
 const inThisThread: CompareServiceOptions['compare'] = async (comparison) => compareDocuments(comparison);
 
-const post = (client: Client, body: unknown, compare = inThisThread) =>
-  createCompareService({ client, feature: 'compare', compare }).request('/compare', {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify(body),
-  });
+const serviceOf = (client: Client, compare = inThisThread) =>
+  createCompareService({ client, compare, logger: pino({ level: 'silent' }) });
+
+const post = (service: Hono, body: unknown, user = 'ann') =>
+  service.request('/compare', { method: 'POST', headers: { 'x-forwarded-user': user }, body: JSON.stringify(body) });
 
 const documents = { format: 'json', left: '{"a":1}', right: '{"a":2}' };
 
 describe('the compare service', () => {
   it('compares under a seat, and returns it whatever the outcome', async () => {
-    const client = server.client();
-    const answer = await post(client, documents);
+    const service = serviceOf(server.client());
+    const answer = await post(service, documents);
     expect(answer.status).toBe(200);
     expect(await answer.json()).toMatchObject({ equal: false, patch: [{ op: 'replace', path: '/a', value: 2 }] });
-    const broken = await post(client, { ...documents, right: '{' });
+    const broken = await post(service, { ...documents, right: '{' });
     expect(broken.status).toBe(422);
     expect(await broken.json()).toMatchObject({ code: 'BAD_DOCUMENT', side: 'right' });
-    await expect.poll(() => server.grants(), { timeout: 60_000 }).toEqual([]);
+    await expect.poll(() => server.grants()).toEqual([]);
   });
 
-  it("answers 429 with the denial's details if all seats are in use", async () => {
-    await server.occupy('compare');
-    const answer = await post(server.client(), documents);
-    expect(answer.status).toBe(429);
-    expect(await answer.json()).toMatchObject({ code: 'NO_SEATS', feature: 'compare', count: 2, inUse: 2 });
-  });
-
-  it('answers 503 where no server is in control', async () => {
-    await server.kill();
-    const client = server.client({ controlWaitMs: 50 });
-    const answer = await post(client, documents);
-    expect(answer.status).toBe(503);
-    expect(answer.headers.get('retry-after')).toBe('1');
-  });
-
-  it('stops a comparison whose seat is revoked, and answers 503', async () => {
-    const answer = await post(server.client(), documents, async (_, signal) => {
-      await Promise.all([once(signal, 'abort'), server.revoke('compare')]);
-      throw signal.reason;
+  it.each(['utf8', 'latin1'] as const)("holds the seat in its user's name, sent in %s", async (encoding) => {
+    let holders: readonly string[] = [];
+    const service = serviceOf(server.client(), async (comparison) => {
+      holders = server.grants().map(({ user }) => user);
+      return compareDocuments(comparison);
     });
-    expect(answer.status).toBe(503);
-    expect(await answer.json()).toMatchObject({ code: 'SEAT_LOST', message: expect.stringContaining('revoked') });
+    await post(service, documents, Buffer.from('jürgen', encoding).toString('latin1'));
+    expect(holders).toEqual(['jürgen']);
+  });
+
+  it.each(['', 'a'.repeat(129)])('answers 401 without a valid user', async (user) => {
+    expect((await post(serviceOf(server.client()), documents, user)).status).toBe(401);
+  });
+
+  it('answers 429 if all seats are in use, names no holder, and stays ready', async () => {
+    await server.occupy('compare');
+    const service = serviceOf(server.client());
+    const answer = await post(service, { ...documents, waitSeconds: 0 });
+    expect([answer.status, await answer.json()]).toEqual([429, { code: 'NO_SEATS' }]);
+    expect(answer.headers.get('retry-after')).toBe('1');
+    expect((await service.request('/ready')).status).toBe(200);
+  });
+
+  it('answers 403 if the policy excludes the user', async () => {
+    await server.deny('compare');
+    expect((await post(serviceOf(server.client()), documents)).status).toBe(403);
+  });
+
+  it('answers 503 if the license has expired', async () => {
+    await server.expire('compare');
+    const answer = await post(serviceOf(server.client()), documents);
+    expect([answer.status, await answer.json()]).toEqual([503, { code: 'EXPIRED' }]);
+  });
+
+  it('answers 503 without a leader, and is alive but not ready', async () => {
+    await server.kill();
+    const service = serviceOf(server.client({ controlWaitMs: 50 }));
+    const answer = await post(service, documents);
+    expect([answer.status, await answer.json()]).toEqual([503, { code: 'NO_SERVER' }]);
+    expect(answer.headers.get('retry-after')).toBe('1');
+    expect((await service.request('/ready')).status).toBe(503);
+    expect((await service.request('/live')).status).toBe(200);
+  });
+
+  it.each<[string, (signal: AbortSignal) => Promise<unknown>]>([
+    ['its reason', (signal) => once(signal, 'abort').then(() => signal.throwIfAborted())],
+    ["Node's AbortError", (signal) => setTimeout(3_600_000, undefined, { signal })],
+  ])('answers 503 if the seat is revoked, and the comparison stops with %s', async (_, work) => {
+    const service = serviceOf(server.client(), async (comparison, signal) => {
+      await Promise.all([work(signal), server.revoke('compare')]);
+      return compareDocuments(comparison);
+    });
+    const answer = await post(service, documents);
+    expect([answer.status, await answer.json()]).toEqual([503, { code: 'SEAT_LOST' }]);
   });
 
   it.each([
@@ -63,8 +97,9 @@ describe('the compare service', () => {
     {},
     { ...documents, format: 'csv' },
     { ...documents, more: 1 },
+    { ...documents, project: '' },
     { ...documents, waitSeconds: 61 },
   ])('refuses a request that it does not understand: %j', async (body) => {
-    expect((await post(server.client(), body)).status).toBe(400);
+    expect((await post(serviceOf(server.client()), body)).status).toBe(400);
   });
 });

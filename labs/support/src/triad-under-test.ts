@@ -51,6 +51,8 @@ export interface ServersOptions extends Placement {
   readonly scheme?: Scheme;
   /** Each server also listens with this scheme, at an address that it tells no client. */
   readonly hiddenScheme?: Scheme;
+  /** Turns the address at which a server listens into the one in the license, such as a proxy's. Default: the same. */
+  readonly advertise?: (address: string) => Promise<string>;
   /** The algorithm of the vendor's key. Default: Ed25519. */
   readonly vendorScheme?: typeof ed25519Scheme;
 }
@@ -145,13 +147,14 @@ export class TriadUnderTest implements AsyncDisposable {
     settings,
     scheme = 'tcp',
     hiddenScheme,
+    advertise,
     vendorScheme,
     ...placement
   }: ServersOptions): Promise<TriadUnderTest> {
     const triad = await TriadUnderTest.#withTerms(features);
     triad.#placement = placement;
     try {
-      await triad.#configure({ vendorScheme, features, settings, scheme, hiddenScheme });
+      await triad.#configure({ vendorScheme, features, settings, scheme, hiddenScheme, advertise });
       for (const name of triad.#names) triad.startServer(name, [], ['--new']);
       await triad.until('the triad has formed', ({ open, degraded }) => open && !degraded, formedMsMax);
       return triad;
@@ -380,9 +383,12 @@ export class TriadUnderTest implements AsyncDisposable {
 
   /** Writes the directory that `lic triad` would, with the addresses and data directories of the placement. */
   async #configure(options: ServersOptions & { scheme: Scheme }): Promise<void> {
-    const { features, settings, scheme, hiddenScheme, vendorScheme } = options;
+    const { features, settings, scheme, hiddenScheme, advertise, vendorScheme } = options;
     const servers = this.#names.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
-    this.vendorKey = await writeTriadLicense(this.triadPath, servers, features, vendorScheme);
+    const licensed = await Promise.all(
+      servers.map(async (server) => ({ ...server, address: (await advertise?.(server.address)) ?? server.address })),
+    );
+    this.vendorKey = await writeTriadLicense(this.triadPath, licensed, features, vendorScheme);
     const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
     const defaults = { allowShortLeases: true, logLevel: 'warn', profile: patientProfile };
     for (const { rank, name, address } of servers) {
