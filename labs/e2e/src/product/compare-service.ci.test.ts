@@ -1,4 +1,6 @@
 // Runs the built example `compare-service` against real servers.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { createClient } from '@lic/client/node';
 import { RunningProcess } from '@lic/support/lic-process';
 import { quantile, shownMs } from '@lic/support/quantiles';
@@ -118,55 +120,66 @@ it('compare-service drops the request of a caller who hangs up, and finishes the
   expect(log.find(({ label }) => label === 'for-ann')?.waitedMs).toBeGreaterThan(0);
 });
 
-it('compare-service serves 100 users under a limit, through a burst and a killed leader, 50 ms from its triad', {
-  tags: 'long',
-}, async ({ annotate }) => {
-  const { triad, servers, kill } = await startDistantTriad(50);
-  const lic = async (...args: readonly string[]): Promise<string> => {
-    const { code, stdout, stderr } = await runLic([...args, '--dir', triad.triadPath]);
-    expect(code, stderr).toBe(0);
-    return stdout;
-  };
-  await lic('policy', 'apply', inRepository('examples/compare-service/policy.yaml'));
-  const { program, isReady, expectOwnAnswer } = await startService(triad.vendorKey, servers);
+const perUserPolicy = JSON.stringify({ policy: 1, features: { compare: { max: [{ user: '*', count: 2 }] } } });
+const examplePolicy = readFileSync(inRepository('examples/compare-service/policy.yaml'), 'utf8');
 
-  // Each user sends 3 to 7 requests simultaneously, and the policy allows 2.
-  const users = Array.from({ length: 100 }, (_, index) => ({ user: `user-${index}`, requests: 3 + (index % 5) }));
-  const callsOf = (burst: string): readonly Call[] =>
-    users.flatMap(({ user, requests }) =>
-      Array.from({ length: requests }, (_, index) => ({ user, label: `${burst}-${user}-${index}` })),
+// Under the first policy, most requests also wait in the feature's queue. Under the second, they wait only for limits.
+it.for([
+  { limits: 'a limit for each user', policy: perUserPolicy, seatsMax: 25 },
+  { limits: 'limits for each user and for the service', policy: examplePolicy, seatsMax: 20 },
+])(
+  'compare-service serves 100 users through a burst and a killed leader, under $limits',
+  { tags: 'long' },
+  async ({ policy, seatsMax }, { annotate }) => {
+    const { triad, servers, kill } = await startDistantTriad(50);
+    const lic = async (...args: readonly string[]): Promise<string> => {
+      const { code, stdout, stderr } = await runLic([...args, '--dir', triad.triadPath]);
+      expect(code, stderr).toBe(0);
+      return stdout;
+    };
+    const policyPath = join(triad.directory, 'policy.yaml');
+    writeFileSync(policyPath, policy);
+    await lic('policy', 'apply', policyPath);
+    const { program, isReady, expectOwnAnswer } = await startService(triad.vendorKey, servers);
+
+    // Each user sends 3 to 7 requests simultaneously, and the policy allows 2.
+    const users = Array.from({ length: 100 }, (_, index) => ({ user: `user-${index}`, requests: 3 + (index % 5) }));
+    const callsOf = (burst: string): readonly Call[] =>
+      users.flatMap(({ user, requests }) =>
+        Array.from({ length: requests }, (_, index) => ({ user, label: `${burst}-${user}-${index}` })),
+      );
+    const runBurst = async (burst: string, onAnswer: () => void = () => {}): Promise<void> => {
+      const timesMs = await Promise.all(callsOf(burst).map((call) => expectOwnAnswer(call).finally(onAnswer)));
+      const [median, longest] = [0.5, 1].map((share) => shownMs(quantile(timesMs, share)));
+      await annotate(`${burst}: ${timesMs.length} requests, median ${median}, longest ${longest}`);
+    };
+
+    await runBurst('calm');
+    const leader = await triad.healthyLeader();
+    const probes: Promise<boolean>[] = [];
+    let answers = 0;
+    await runBurst('failover', () => {
+      if (++answers !== 100) return;
+      kill(leader);
+      probes.push(program.line('lost the connection').then(isReady));
+    });
+    expect(await Promise.all(probes)).toEqual([true]);
+    await program.line('reconnected');
+    expect(await program.stop('SIGTERM')).toBe(0);
+
+    const exported = (await lic('report', 'export')).trim().split('\n');
+    const records = exported.map((line) => JSON.parse(line) as UsageRecord);
+    const granted = records.filter(({ kind }) => kind === 'granted');
+    const nameOf = ({ user, label }: Call): string => `${user} ${label}`;
+    expect(granted.map(nameOf).sort()).toEqual([...callsOf('calm'), ...callsOf('failover')].map(nameOf).sort());
+    expect(new Set(granted.map(({ via }) => via))).toEqual(new Set(['compare-service']));
+    const userPeaks = users.map(({ user }) => peakOf(records.filter((record) => record.user === user)));
+    expect(Math.max(...userPeaks)).toBe(2);
+    expect(peakOf(records)).toBe(seatsMax);
+
+    const report = JSON.parse(await lic('report', '--json')) as { users: readonly { user: string; grants: number }[] };
+    expect(Object.fromEntries(report.users.map(({ user, grants }) => [user, grants]))).toEqual(
+      Object.fromEntries(users.map(({ user, requests }) => [user, 2 * requests])),
     );
-  const runBurst = async (burst: string, onAnswer: () => void = () => {}): Promise<void> => {
-    const timesMs = await Promise.all(callsOf(burst).map((call) => expectOwnAnswer(call).finally(onAnswer)));
-    const [median, longest] = [0.5, 1].map((share) => shownMs(quantile(timesMs, share)));
-    await annotate(`${burst}: ${timesMs.length} requests, median ${median}, longest ${longest}`);
-  };
-
-  await runBurst('calm');
-  const leader = await triad.healthyLeader();
-  const probes: Promise<boolean>[] = [];
-  let answers = 0;
-  await runBurst('failover', () => {
-    if (++answers !== 100) return;
-    kill(leader);
-    probes.push(program.line('lost the connection').then(isReady));
-  });
-  expect(await Promise.all(probes)).toEqual([true]);
-  await program.line('reconnected');
-  expect(await program.stop('SIGTERM')).toBe(0);
-
-  const exported = (await lic('report', 'export')).trim().split('\n');
-  const records = exported.map((line) => JSON.parse(line) as UsageRecord);
-  const granted = records.filter(({ kind }) => kind === 'granted');
-  const nameOf = ({ user, label }: Call): string => `${user} ${label}`;
-  expect(granted.map(nameOf).sort()).toEqual([...callsOf('calm'), ...callsOf('failover')].map(nameOf).sort());
-  expect(new Set(granted.map(({ via }) => via))).toEqual(new Set(['compare-service']));
-  const userPeaks = users.map(({ user }) => peakOf(records.filter((record) => record.user === user)));
-  expect(Math.max(...userPeaks)).toBe(2);
-  expect(peakOf(records)).toBe(20);
-
-  const report = JSON.parse(await lic('report', '--json')) as { users: readonly { user: string; grants: number }[] };
-  expect(Object.fromEntries(report.users.map(({ user, grants }) => [user, grants]))).toEqual(
-    Object.fromEntries(users.map(({ user, requests }) => [user, 2 * requests])),
-  );
-});
+  },
+);
