@@ -5,7 +5,7 @@ import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { plain, print, printError, style } from '../../output/print.ts';
-import { consequencesOf } from '../../site/backup/consequences.ts';
+import { consequencesHeading, consequencesOf } from '../../site/backup/consequences.ts';
 import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
 import { planRestore } from '../../site/backup/plan-restore.ts';
 import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
@@ -58,7 +58,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   } else {
     print(`${plan.name} ${yes ? 'begins' : 'would begin'} a new triad instance from ${file}:`);
     printBackup(facts);
-    print('\nChanges made after the backup are lost:');
+    print(`\n${consequencesHeading(backup)}`);
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
     if (rollback !== undefined) print(`\n${style('bold', rollback.text)}`);
     if (setAside.length > 0)

@@ -3,6 +3,12 @@ import { clockRules } from '@lic/server-app/internal';
 import type { RestorePlan } from './plan-restore.ts';
 import type { Backup } from './read-backup.ts';
 
+/** The line above the consequences of a restore. */
+export function consequencesHeading({ head }: Backup): string {
+  if (head.stopped === undefined) return 'Changes made after the backup are lost:';
+  return 'This is a backup of stopped servers. Changes are lost only if servers have run since it was taken:';
+}
+
 /**
  * The consequences of restoring a backup by this plan, at `nowMs`. License terms that are not in use are not
  * mentioned.

@@ -38,6 +38,10 @@ it('a backup of stopped servers has the last consumption, whenever it visits a s
   expect(await backUp(site, 1)).toMatchObject({ remaining: ['lic2', 'lic3'] });
   await backUp(site, 2);
   expect(await backUp(site, 3)).toMatchObject({ takenFrom: expect.stringMatching(/lic[12]/), remaining: [] });
+  // The lagging server must not replace the complete backup.
+  expect(await backUp(site, 3)).toMatchObject({ code: 'USAGE' });
+  const preview = await lic('restore', site.folder.at('move.gz'), '-c', site.at(1, 'config.yaml'));
+  expect(preview.stdout).toContain('Changes are lost only if servers have run since');
   expect(await unitsAfterRestore(site)).toBe(7);
 });
 

@@ -39,9 +39,17 @@ export async function addStoppedServer(config: ServerConfig, file: string): Prom
     );
 
   const log = await replayLog(config);
-  const { name, key } = checkServerIdentity(log.ledger.license()!, await readIdentity(config.identity));
+  const license = log.ledger.license()!;
+  const { name, key } = checkServerIdentity(license, await readIdentity(config.identity));
+  const visited = head?.stopped?.compared ?? [];
+  const { servers } = license;
+  // Starting over would discard the other servers' changes, and their disks may be gone by now.
+  if (servers.length > 1 && servers.every((server) => visited.includes(server.key)))
+    throw usageError(
+      `${file} is already complete, so it was not overwritten. If a server has run since, start over with a new file.`,
+    );
   // A second visit starts over, because the servers may have run since the first one.
-  const earlier = head?.stopped?.compared.includes(key) === true ? undefined : head?.stopped;
+  const earlier = visited.includes(key) ? undefined : head?.stopped;
   const compared = [...(earlier?.compared ?? []), key];
   if (head === undefined || earlier === undefined || isNewer(log.last, earlier))
     return await backUpLog(log, config.data, file, { server: name, stopped: { instance, ...log.last, compared } });

@@ -17,6 +17,6 @@ it.for<Advice>([
 
 it.for(['singleServer', 'triad'] as const)('offers no empty ledger after a %s if a backup was given', (after) => {
   const text = textOf({ kind: 'newLedger', after, hasBackup: true });
-  expect(text).toContain('The backup is restored');
+  expect(text).toMatch(/The backup is restored.*--stopped/s);
   expect(text).not.toMatch(/--yes|without/i);
 });

@@ -136,9 +136,12 @@ function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger'
     after === 'singleServer'
       ? 'Once the vendor has accepted the request, you must stop the existing single server. All clients will then lose their seats.'
       : 'If none of the old servers remains, a new triad will be formed, and all clients will lose their seats.';
-  if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`];
+  const lossless =
+    'If the old servers still have their data, a backup that loses no change can be made after they have stopped, with `lic backup FILE --stopped -c CONFIG`.';
+  if (hasBackup) return [`${cause} The backup is restored, and all later changes are lost.`, lossless];
   return [
     `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
+    lossless,
     'To keep that data, press Ctrl-C and rerun the command with --backup FILE. The backup is needed on only one machine. To begin without it, the last machine of the list needs --yes.',
   ];
 }

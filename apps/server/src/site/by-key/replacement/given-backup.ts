@@ -6,7 +6,7 @@ import { readServerConfig, type ServerConfig } from '../../../config/server-conf
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { plain, print } from '../../../output/print.ts';
 import { usageError } from '../../../system/usage-error.ts';
-import { consequencesOf } from '../../backup/consequences.ts';
+import { consequencesHeading, consequencesOf } from '../../backup/consequences.ts';
 import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
 import { planRestore } from '../../backup/plan-restore.ts';
 import { backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
@@ -52,7 +52,7 @@ export class GivenBackup implements AsyncDisposable {
     const facts = backupFacts(backup);
     print(plain(`${plan.name} starts the new triad from ${this.#file}:`));
     printBackup(facts);
-    print('Changes made after the backup are lost:');
+    print(consequencesHeading(backup));
     for (const consequence of consequences) print(`  - ${plain(consequence)}`);
     if (rollback !== undefined) print(rollback.text);
     warnOfDamage(facts);
