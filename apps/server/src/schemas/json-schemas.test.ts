@@ -62,6 +62,10 @@ it.each([
   expect(unused).toEqual([]);
 });
 
+it('states the default of a key whose absence the server must notice', () => {
+  expect(shipped('config').properties?.['lease']?.description).toMatch(/ Default: `\d+s`\.$/);
+});
+
 const feature = { name: 'compare', version: '12.0', count: 5 };
 const least = {
   config: {

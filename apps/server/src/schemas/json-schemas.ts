@@ -48,11 +48,13 @@ function writtenTermsSchema(): z.ZodType {
 /** In a configuration's metadata, `type` and `default` are prose for the manual, and descriptions have links into it. */
 class EditorMetadata extends z.core.$ZodRegistry<Record<string, unknown>> {
   override get(schema: z.core.$ZodType): Record<string, unknown> {
-    const { type, default: _prose, description, ...keywords } = z.globalRegistry.get(schema) ?? {};
+    const { type, default: byDefault, description, ...keywords } = z.globalRegistry.get(schema) ?? {};
+    const isUnstated = typeof byDefault === 'string' && !/\bdefault\b/i.test(description ?? '');
+    const text = isUnstated ? `${description} Default: ${byDefault}.` : description;
     return {
       ...keywords,
       ...(type === 'addresses' && { items: { type: 'string', pattern: '^[a-z][a-z0-9+.-]*://\\S+$' } }),
-      ...(description !== undefined && { description: description.replaceAll(/\[([^[\]]+)\]\(.*?\)/g, '$1') }),
+      ...(text !== undefined && { description: text.replaceAll(/\[([^[\]]+)\]\(.*?\)/g, '$1') }),
     };
   }
 }

@@ -9,12 +9,12 @@ const installedDirectory = '/usr/share/lic/schemas';
 
 /**
  * The schema of a file, as its comment names it. A package keeps the schema of its own configurations up to date. Any
- * other file may be edited on another machine, so its schema is beside it.
+ * other file may be edited on another machine, so its schema is beside it, under a name that no other program uses.
  */
 function schemaLocation(kind: SchemaKind, file: string): string {
   const name = `${kind}.schema.json`;
   const installed = join(installedDirectory, name);
-  return resolve(file).startsWith('/etc/lic/') && existsSync(installed) ? installed : `./${name}`;
+  return resolve(file).startsWith('/etc/lic/') && existsSync(installed) ? installed : `./lic-${name}`;
 }
 
 /** The first line of a YAML file, which leads editors to its schema. Unlike a key, every release ignores it. */

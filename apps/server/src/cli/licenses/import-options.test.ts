@@ -11,7 +11,9 @@ it('imports an options file: the policy to standard output or a file, the notes 
   expect(printed).toMatchObject({ code: 0, stderr: expect.stringMatching(/^line 1: NOLOG: omitted: .*\n$/) });
   expect(printed.stdout).toContain('- { user: eve } # line 2\n');
   expect(await lic('import', 'flexnet-options', options, '-o', out)).toEqual({ ...printed, stdout: '' });
-  expect(await readFile(out, 'utf8')).toBe(`# yaml-language-server: $schema=./policy.schema.json\n${printed.stdout}`);
+  expect(await readFile(out, 'utf8')).toBe(
+    `# yaml-language-server: $schema=./lic-policy.schema.json\n${printed.stdout}`,
+  );
   const json = await lic('import', 'flexnet-options', options, '--json');
   expect(json).toMatchObject({ code: 0, stderr: '' });
   expect(JSON.parse(json.stdout)).toEqual({
