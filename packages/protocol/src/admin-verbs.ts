@@ -271,6 +271,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
               name: z.string(),
               role: z.enum(adminRoles),
               key: z.string(),
+              since: facts.instant().optional().describe('when the expiry was set'),
               until: facts.instant().optional(),
               hasEnded: z.boolean().optional(),
             }),

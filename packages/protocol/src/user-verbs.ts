@@ -23,6 +23,7 @@ export const userVerbs = () =>
               name: z.string(),
               isJob: z.boolean().describe('also true for a service'),
               isService: z.literal(true).optional(),
+              since: facts.instant().optional().describe('when the expiry was set'),
               until: facts.instant().optional(),
               hasExpired: z.boolean(),
               seats: z.number().describe('in use under this name'),

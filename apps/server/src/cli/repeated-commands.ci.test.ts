@@ -58,7 +58,10 @@ describe('on a server', () => {
     const secret = await readFile(at('ann.secret'), 'utf8');
     await expectRepeat(...add);
     expect(await triad.lic(...add, '--role', 'viewer')).toMatchObject(refusal('--secret-file'));
-    expect(await triad.lic(...add, '--expires', '1d')).toMatchObject(refusal('--secret-file'));
+    for (const expires of ['1d', '365d'])
+      expect(await triad.lic(...add, '--expires', expires)).toMatchObject(refusal('--secret-file'));
+    // Only a regular file is read: a pipe would never end.
+    expect(await triad.lic(...add, '-o', triad.folder.path)).toMatchObject(refusal('already exists'));
     await triad.lic('admin', 'remove', 'ann');
     expect(await triad.lic(...add)).toMatchObject(refusal('never overwritten'));
     expect(await readFile(at('ann.secret'), 'utf8')).toBe(secret);
@@ -162,7 +165,9 @@ it('lic office init and lic office catalog keep the catalog, which an editor can
 it('lic import gives YAML files their schemas, and an editor then marks what is left to fill in', async () => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('acme.opt'), 'GROUP design ann\nMAX 2 compare GROUP design\nTIMEOUTALL 7200\n');
+  await writeFile(directory.at('policy.schema.json'), '{"title":"of another program"}');
   await lic('import', 'flexnet-options', directory.at('acme.opt'), '-o', directory.at('policy.yaml'));
+  expect(await readFile(directory.at('policy.schema.json'), 'utf8')).toContain('another program');
   expect(editorErrors(directory.at('policy.yaml'))).toEqual([]);
   await writeFile(
     directory.at('old.lic'),

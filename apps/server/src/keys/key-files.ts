@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { chmod, open, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
@@ -38,6 +38,11 @@ export async function isKeyFile(path: string): Promise<boolean> {
   } catch {
     return false;
   }
+}
+
+/** Whether an earlier run may have written this path. Reading anything else, such as a shell's pipe, could hang. */
+export function isRegularFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
 }
 
 /** Writes and syncs a new file. Throws if it exists, so that no key is overwritten. */

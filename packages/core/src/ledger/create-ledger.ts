@@ -230,6 +230,7 @@ export function createLedger(
     ...openingViews(() => state),
     ...personalKeyViews(() => state),
     administrators: () => sortedAdministrators(state.administrators),
+    roleSinceMs: (key) => state.roleSinceMs.get(key),
     administratorBy: (key) => administratorBy(state, key),
     signIns: () => [...state.signIns.values()].filter(({ untilMs }) => state.timeMs < untilMs),
     acknowledgements: () => [...state.acknowledgements.values()],

@@ -136,6 +136,8 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   shownDenial(denial: Denial, attempt: DeniedAttempt, wording?: 'shown' | 'stored'): Denial;
   /** All administrators sorted by name, including those whose role has expired. */
   administrators(): readonly Administrator[];
+  /** The license time at which the expiry of this key's role was set. Undefined before ledger version 16. */
+  roleSinceMs?(key: string): number | undefined;
   /** The sign-ins that have not expired, the oldest first. O(their number). */
   signIns?(): readonly SignIn[];
   /** The administrator or sign-in with this public key; undefined also if the role has expired. O(administrators). */

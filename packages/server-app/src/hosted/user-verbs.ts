@@ -29,11 +29,12 @@ async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>):
   const found = names === undefined ? keys.personalKeys() : keysOfNames(keys, names);
   const holdings = keys.holdingsOfUsers(found.map(({ name }) => name));
   const nowMs = context.clock.stampMs();
-  const users = found.map(({ name, isJob, isService, untilMs }) => ({
+  const users = found.map(({ name, isJob, isService, sinceMs, untilMs }) => ({
     name,
     // No list of staff has a service.
     isJob: isJob || isService === true,
     ...(isService && { isService }),
+    ...(sinceMs !== undefined && { since: new Date(sinceMs).toISOString() }),
     ...expiryOf(untilMs),
     hasExpired: untilMs !== undefined && untilMs <= nowMs,
     seats: holdings.get(name)!.seats,

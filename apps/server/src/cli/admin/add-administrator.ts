@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import type { AdminResult } from '@lic/client';
 import type { AdminRole } from '@lic/core';
@@ -6,7 +5,7 @@ import { adminKeyOf, adminNamePattern } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { writeNew } from '../../keys/key-files.ts';
+import { isRegularFile, writeNew } from '../../keys/key-files.ts';
 import { print } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
@@ -50,7 +49,7 @@ export function addAdministrator(name: string, options: AddOptions): Promise<num
   const access = { name, role, ...validityOf(expires) };
   if (secretFile !== undefined) return addWithGivenSecret(access, secretFile, options);
   if (json === true && out === undefined) throw usageError('--json requires -o FILE or --secret-file FILE.');
-  if (out !== undefined && existsSync(out)) return confirmRepeat(access, out, options);
+  if (out !== undefined && isRegularFile(out)) return confirmRepeat(access, out, options);
   return addWithNewSecret(access, options);
 }
 
@@ -111,7 +110,7 @@ async function addWithNewSecret(access: Access, options: AddOptions): Promise<nu
 async function answerToRepeat(ask: Ask, { name, role, forMs }: Access, key: string): Promise<AdminResult | undefined> {
   const { administrators } = verbResults.admins.parse((await ask({ verb: 'admins' })).result);
   const present = administrators.find((one) => one.name === name && one.key === key && one.role === role);
-  if (present === undefined || present.hasEnded === true || !isSameValidity(present.until, forMs)) return undefined;
+  if (present === undefined || present.hasEnded === true || !isSameValidity(present, forMs)) return undefined;
   const { until } = present;
   const end = until === undefined ? '' : ` until ${momentText(until)}`;
   const hint = until === undefined ? '' : ' To extend the access, use --secret-file and --renew.';

@@ -3,7 +3,7 @@ import { runtime } from '@lic/runtime';
 import { parseDurationMs } from '../../config/duration.ts';
 import { usageError } from '../../system/usage-error.ts';
 
-/** How far the servers' clocks may be ahead of this machine's, before a repeated `--expires` counts as a shorter one. */
+/** How far two readings of the time may differ, before a repeated `--expires` counts as another one. */
 const clockSlackMs = 60_000;
 
 /** The field of a request for the option `--expires`. */
@@ -17,11 +17,18 @@ export function validityOf(expires: string | undefined): { readonly forMs?: numb
   return { forMs };
 }
 
+/** The period of some access. Servers know its start from ledger version 16 on. */
+interface Period {
+  readonly since?: string | undefined;
+  readonly until?: string | undefined;
+}
+
 /**
- * Whether access that is valid `until` then can stem from an earlier run with the same `--expires`. That option counts
- * from now, so a repeated command would otherwise extend the access each time.
+ * Whether access can stem from an earlier run with the same `--expires`. That option counts from now, so a repeated
+ * command would otherwise extend the access each time.
  */
-export function isSameValidity(until: string | undefined, forMs: number | undefined): boolean {
+export function isSameValidity({ since, until }: Period, forMs: number | undefined): boolean {
   if (until === undefined || forMs === undefined) return until === undefined && forMs === undefined;
-  return Date.parse(until) <= runtime.now() + forMs + clockSlackMs;
+  if (since === undefined) return Date.parse(until) <= runtime.now() + forMs + clockSlackMs;
+  return Math.abs(Date.parse(until) - Date.parse(since) - forMs) <= clockSlackMs;
 }

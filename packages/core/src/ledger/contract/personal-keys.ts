@@ -16,6 +16,8 @@ export interface PersonalKeyView {
   readonly isService?: true;
   /** License time at which the key expires; absent: never. */
   readonly untilMs?: number;
+  /** License time at which a key that expires was issued; absent before ledger version 16. */
+  readonly sinceMs?: number;
   /** The standing as of the last command. An expiry causes no command, so a caller with a clock compares `untilMs`. */
   readonly standing: KeyStanding;
 }

@@ -10,7 +10,7 @@ import { seatsAsked } from '../state/records.ts';
 export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
   const table = () => state().personalKeys;
   const view = (stored: StoredKey): PersonalKeyView => {
-    const { name, key, isJob, untilMs } = stored;
+    const { name, key, isJob, untilMs, sinceMs } = stored;
     const lasting = {
       name,
       key,
@@ -18,7 +18,7 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
       ...(stored.isService && { isService: true as const }),
       standing: standingOf(stored, state().timeMs),
     };
-    return untilMs === undefined ? lasting : { ...lasting, untilMs };
+    return untilMs === undefined ? lasting : { ...lasting, untilMs, ...(sinceMs !== undefined && { sinceMs }) };
   };
   return {
     personalKeys: () => [...table().current.values()].map(view).sort((a, b) => (a.name < b.name ? -1 : 1)),

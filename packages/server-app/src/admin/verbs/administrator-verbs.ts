@@ -9,11 +9,16 @@ import type { Verb, VerbContext } from './verbs.ts';
 export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, clock, runtime }) => {
   await consensus.readBarrier();
   const nowMs = roleTimeMs({ clock, runtime });
-  const administrators = ledger.administrators().map(({ untilMs, ...one }) => ({
-    ...one,
-    ...(untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() }),
-    ...(untilMs !== undefined && untilMs <= nowMs ? { hasEnded: true } : {}),
-  }));
+  const administrators = ledger.administrators().map(({ untilMs, ...one }) => {
+    if (untilMs === undefined) return one;
+    const sinceMs = ledger.roleSinceMs?.(one.key);
+    return {
+      ...one,
+      ...(sinceMs !== undefined && { since: new Date(sinceMs).toISOString() }),
+      until: new Date(untilMs).toISOString(),
+      ...(untilMs <= nowMs && { hasEnded: true }),
+    };
+  });
   const signIns = (ledger.signIns?.() ?? [])
     .filter(({ untilMs }) => nowMs < untilMs)
     .map(({ name, role, subject, untilMs }) => ({ name, role, subject, until: new Date(untilMs).toISOString() }));

@@ -179,7 +179,7 @@ it('a repeated lic user add or lic user require changes nothing, and other input
   const key = await readFile(at('ann.key'), 'utf8');
   expect(await changes(...ann)).toBe(false);
   expect(await changes('add', 'ben', '--expires', '90d', '-o', at('ben.key'))).toBe(true);
-  for (const other of [['--job'], ['--replace'], ['--expires', '1d'], ['-o', at('ben.key')]])
+  for (const other of [['--job'], ['--replace'], ['--expires', '1d'], ['--expires', '365d'], ['-o', at('ben.key')]])
     expect([other, (await user(...ann, ...other)).code]).not.toEqual([other, 0]);
   expect(await readFile(at('ann.key'), 'utf8')).toBe(key);
   expect([await changes('require', 'on'), await changes('require', 'on')]).toEqual([true, false]);
