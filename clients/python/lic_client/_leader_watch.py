@@ -37,8 +37,11 @@ class LeaderWatch:
         """Whether the client dials as if a call were waiting."""
         return self.is_searching and self.health.state != "unavailable"
 
-    def start(self) -> None:
+    def start(self, now: float) -> None:
+        """Idempotent. The search begins here, since no timer would cause the next step of an idle client."""
         self.is_started = not self._is_stopped
+        if self.is_started and self.health.state != "available":
+            self.searching_since = min(self.searching_since, now)
 
     def stop(self) -> None:
         self.is_started, self._is_stopped, self.searching_since = False, True, math.inf

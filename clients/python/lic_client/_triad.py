@@ -108,7 +108,7 @@ class Triad:
 
     def watch(self) -> None:
         """From here on, the client looks for a leader even while it is idle."""
-        self._watch.start()
+        self._watch.start(self._clock().monotonic)
 
     def add(self, call: Call) -> None:
         if call.body["t"] == "connect":

@@ -9,21 +9,41 @@ import threading
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
+from functools import partial
 from queue import SimpleQueue
 from typing import Any
 from unittest import mock
 
 from lic_client import AsyncClient, Cancelled, Client, Denied, Health, NotTrusted, Seat, SeatLost
+from lic_client._addresses import parse_addresses
+from lic_client._encoding import random_id
 from lic_client._lease import Instant
+from lic_client._link import Dialler
 from lic_client._log import INFO
+from lic_client._router import Router, Routing
+from lic_client._session import Session
+from lic_client._settings import Setting, Site
 from lic_client._source_watch import SourceWatch
+from lic_client._sources import Sources
+from lic_client._trust import Trust
 
 from .desktop import DAY_S, DesktopCase, local
-from .fake_server import BOUND_S, OTHER, FakeServer, license_file
+from .fake_server import BOUND_S, OTHER, VENDOR, FakeServer, license_file
 from .fixtures import DirectOwner, ScriptedCase
 from .test_scenarios import SCENARIOS, Player
 
 TRIAL = local(id="TRIAL", days=30)
+
+
+class FirstCall(unittest.TestCase):
+    def test_it_dials_in_the_same_step(self) -> None:
+        connect, now = mock.Mock(), partial(Instant, 0, 1_800_000_000)
+        dialler = Dialler(connect, Trust(VENDOR.public), now, random_id, lambda *_: None)
+        sources = Sources(Site([Setting(addresses=parse_addresses(["lic1"]))]))
+        router = Router(dialler, Routing(sources, partial(Session, {}, now, random_id)))
+        router.source_watch.start()
+        router.step()
+        connect.assert_called_once()
 
 
 class Outages(unittest.TestCase):
@@ -69,7 +89,7 @@ class Outages(unittest.TestCase):
         self.player.do_health("available", "primary")
 
 
-class Sources(DesktopCase):
+class SeveralSources(DesktopCase):
     def setUp(self) -> None:
         super().setUp()
         self.checked = threading.Event()
