@@ -29,7 +29,7 @@ from ._runner import Runner, Wait
 from ._seat import Seat, Seats
 from ._session import Session
 from ._settings import no_entry, site_of
-from ._sources import Sources
+from ._source_setup import SourceSetup
 from ._threads import no_resources
 from ._trust import Trust
 from ._user import user_name
@@ -43,10 +43,7 @@ if TYPE_CHECKING:
     from ._borrow_source import BorrowSource
     from ._borrowing import Borrowing
     from ._consumption import Consumption
-    from ._hosted_keys import HostedKeys
-    from ._license_texts import LicenseChecks
     from ._proxy import Proxy
-    from ._refresher import Refresher
 
 # A waiting call looks at its `cancel` event this often. On Windows Ctrl-C does not interrupt a wait either.
 WAKE_S = 0.25
@@ -116,12 +113,11 @@ class Client(ActivationCalls):
             )
             self._timeout_s = checked.seconds("timeout", timeout, least=0.1)
             self._trust = Trust(vendor_key, revoked_licenses, revoked_server_keys)
-            self._user: str = identity["user"]
             self._host: str = identity["host"]
-            self._tls_only = checked.flag("tls_only", tls_only)
-            self._accepts_local = checked.flag("local_licenses", local_licenses) or activation is not None
+            checked.flag("tls_only", tls_only)
+            accepts_local = checked.flag("local_licenses", local_licenses) or activation is not None
             vendor = checked.optional_name("vendor", vendor)
-            site = site_of(servers, vendor, tls_only=tls_only, accepts_local=self._accepts_local)
+            site = site_of(servers, vendor, tls_only=tls_only, accepts_local=accepts_local)
             self._site = site._replace(activation=activation)
             if activation is not None and self._site.vendor is None:
                 raise checked.invalid("vendor", "is needed for activation")
@@ -129,9 +125,20 @@ class Client(ActivationCalls):
                 raise no_entry(tls_only) if vendor is None else self._site.not_configured()
             store = None if license_store is None else checked.path("license_store", license_store)
             new_session = partial(Session, identity, system_clock, random_id, _booking_key(booking))
-            service_proxy = _proxy(activation_proxy, "activation_proxy") or _proxy(proxy)
-            self._refresher = None if activation is None else self._open_activation(activation, service_proxy)
-            self._sources = self._open_sources(trial, store, service_proxy)
+            self._setup = SourceSetup(
+                site=self._site,
+                trust=self._trust,
+                user=identity["user"],
+                host=self._host,
+                tls_only=tls_only,
+                accepts_local=accepts_local,
+                timeout_s=self._timeout_s,
+                proxy=_proxy(activation_proxy, "activation_proxy") or _proxy(proxy),
+                clock=system_clock,
+                log=lambda message: self._runner.log(message),
+            )
+            self._refresher = None if activation is None else self._setup.open_activation(activation)
+            self._sources = self._setup.open_sources(trial, store, self._refresher)
             routing = Routing(self._sources, new_session, checked.flag("retake", retake), timeout_s=self._timeout_s)
             checked.flag("close_at_exit", close_at_exit)
             try:
@@ -310,50 +317,6 @@ class Client(ActivationCalls):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _open_sources(self, trial: str | None, store: str | None, service_proxy: Proxy | None) -> Sources:
-        if trial is not None and not (isinstance(trial, str) and "{" in trial):
-            raise checked.invalid("trial", f"must be the text of a license, not {trial!r:.40}")
-        site, trial = self._site, trial if self._site.allows_trial else None
-        if not site.has_files and trial is None:
-            return Sources(site)
-        from ._license_files import LicenseFiles
-        from ._local_license import Holder
-
-        holder = Holder(self._user, self._host, store, system_clock, lambda message: self._runner.log(message))
-        return LicenseFiles(
-            site, self._license_checks(), holder, trial, self._refresher, self._hosted_keys(service_proxy)
-        )
-
-    def _hosted_keys(self, proxy: Proxy | None) -> HostedKeys | None:
-        if (refresher := self._refresher) is None or self._site.vendor is None:
-            return None
-        from ._hosted_keys import HostedKeys, KeyParts
-        from ._hosted_servers import Ways
-
-        parts = KeyParts(
-            refresher.activations, system_clock, refresher.in_thread, Ways(proxy), self._tls_only, self._timeout_s
-        )
-        return HostedKeys(self._site.vendor, parts)
-
-    def _open_activation(self, url: str, proxy: Proxy | None) -> Refresher:
-        from ._activation_records import Records
-        from ._activations import Activations
-        from ._hosted_records import HostedRecords
-        from ._refresher import Refresher
-        from ._vendor_service import VendorService
-
-        service, records = VendorService(url, proxy), Records(self._site, self._license_checks(), system_clock)
-        product = {"vendor": self._site.vendor, "name": self._host, "vendorKeys": self._trust.key_ids}
-        origin = {"url": url.rstrip("/"), "vendorKeys": self._trust.key_texts}
-        hosted = HostedRecords(self._site.directories, records.attempts, origin)
-        activations = Activations(service, records, hosted, product, system_clock, lambda text: self._runner.log(text))
-        return Refresher(activations, system_clock)
-
-    def _license_checks(self) -> LicenseChecks:
-        from ._license_texts import LicenseChecks
-
-        return LicenseChecks(self._trust, self._tls_only, self._accepts_local)
-
     def _say_goodbye(self) -> list[Wait]:
         if self._exit_hook is not None:
             self._exit_hook.cancel()
@@ -392,7 +355,8 @@ class Client(ActivationCalls):
     def _install_call(self, text: str | bytes) -> Call:
         from ._install import install
 
-        return Call({"t": "install", "job": partial(install, text, self._site, self._license_checks(), system_clock)})
+        job = partial(install, text, self._site, self._setup.license_checks(), system_clock)
+        return Call({"t": "install", "job": job})
 
     def _features_call(self) -> Call:
         return Call({"t": "features"}, self._timeout_s)
