@@ -21,7 +21,18 @@ public final class SeatLostException extends LicenseException {
    * @param reason {@code lost}, or why the seat has ended
    */
   public SeatLostException(String code, String message, String feature, String reason) {
-    super(code, message, Map.of("feature", feature, "reason", reason));
+    this(code, message, Map.of("feature", feature, "reason", reason));
+  }
+
+  /**
+   * Makes an error with further details.
+   *
+   * @param code the stable code
+   * @param message a sentence for people
+   * @param details the facts by name, including {@code feature} and {@code reason}
+   */
+  public SeatLostException(String code, String message, Map<String, Object> details) {
+    super(code, message, details);
   }
 
   /** The error for a seat that is not held. */

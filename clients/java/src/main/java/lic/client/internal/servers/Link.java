@@ -29,8 +29,11 @@ public final class Link implements Connection.Listener {
   /** A dial that no machine has accepted for this long may have gone into a dead network. */
   private static final double SWALLOWED_MS = 1000;
 
-  /** Messages pile up only while a license is fetched. */
-  private static final int INBOX_MAX = 1024;
+  /**
+   * Messages pile up only while a license is fetched. A reload that adds seats may serve all queued
+   * checkouts meanwhile, and a client may have 100,000.
+   */
+  private static final int INBOX_MAX = 128 * 1024;
 
   private final Address address;
   private final Dialer dialer;
@@ -112,10 +115,10 @@ public final class Link implements Connection.Listener {
         controlSinceMs = clocks.now().monotonicMs();
       } else if (message.body() instanceof Body.CheckProcesses question) {
         answer(question);
-      } else if (inbox.size() < INBOX_MAX) {
-        inbox.add(message);
-      } else {
+      } else if (inbox.size() >= INBOX_MAX) {
         failed("it sends too many messages");
+      } else if (!Probe.isAnswer(message.body())) {
+        inbox.add(message);
       }
     } catch (MalformedException cause) {
       isForeign = welcome == null;

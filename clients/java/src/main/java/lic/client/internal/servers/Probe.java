@@ -2,6 +2,7 @@ package lic.client.internal.servers;
 
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.time.Step;
+import lic.client.internal.wire.Body;
 
 /**
  * Finds out whether the server of a quiet connection is alive (docs/reference/protocol.md, Probing
@@ -10,11 +11,16 @@ import lic.client.internal.time.Step;
 final class Probe {
   private static final double QUIET_MS = 5000;
   private static final double ANSWER_MS = 5000;
+  private static final int NUMBER = Integer.MAX_VALUE;
 
   private double heardMs;
 
   /** When a probe was sent that no message has followed. Infinite if there is none. */
   private double sentMs = Double.POSITIVE_INFINITY;
+
+  static boolean isAnswer(Body body) {
+    return body instanceof Body.HeartbeatRefused refusal && refusal.number() == NUMBER;
+  }
 
   /** When the last message arrived. */
   double heardMs() {
@@ -35,7 +41,7 @@ final class Probe {
               .with("t", "heartbeat")
               .with("session", "AAAAAAAAAAAAAAAAAAAAAA")
               .with("epoch", 1)
-              .with("number", Integer.MAX_VALUE);
+              .with("number", NUMBER);
       connection.send(heartbeat.toString());
     }
   }

@@ -210,6 +210,13 @@ final class Calls {
     }
   }
 
+  /** Whether the client has the queue entry or all grants that a notice is about. */
+  boolean knowsSubjectOf(ServerMessage notice) {
+    return notice.body() instanceof Body.Ends ends
+        ? ends.grants().keySet().stream().allMatch(id -> holdings.get(id) != null)
+        : queued.containsKey(notice.seq());
+  }
+
   /** Handles a message that answers no request. Idempotent. */
   void notice(ServerMessage message, Issuer issuer, Moment now) {
     if (message.body() instanceof Body.Ends ends) {

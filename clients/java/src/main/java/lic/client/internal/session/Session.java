@@ -190,10 +190,14 @@ final class Session {
       return;
     }
     // Only the connection that the session is bound to grants seats.
-    if (isBound || !message.isGranting()) {
+    boolean isUsable = isBound || !message.isGranting();
+    boolean mayBeEarly = !isUsable || !calls.knowsSubjectOf(message);
+    if (isUsable) {
       calls.notice(message, issuer, now);
     }
-    earlyNotices.add(message, lastId, oldestInFlight());
+    if (mayBeEarly) {
+      earlyNotices.add(message, lastId, oldestInFlight());
+    }
     if (earlyNotices.areTooMany()) {
       // A resume says all that they do.
       unbind();

@@ -8,6 +8,7 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 import lic.client.LicenseException;
 import lic.client.LicensedFeature;
+import lic.client.SeatLostException;
 import lic.client.Source;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.runtime.LicensedSeat;
@@ -75,7 +76,10 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
     LicenseException error = report.apply(best);
     var details = new HashMap<>(error.details());
     details.put("sources", List.copyOf(sources));
-    return new LicenseException(error.code(), error.getMessage() + list, details, error.getCause());
+    String message = error.getMessage() + list;
+    return error instanceof SeatLostException
+        ? new SeatLostException(error.code(), message, details)
+        : new LicenseException(error.code(), message, details, error.getCause());
   }
 
   /** Whether no trusted server has answered. */

@@ -73,7 +73,11 @@ final class SourceWatch {
   }
 
   synchronized Health current() {
-    List<Health> all = watched.stream().map(SourceWatch::healthOf).toList();
+    return bestOf(watched.stream().map(SourceWatch::healthOf).toList(), error);
+  }
+
+  /** {@code error} is that of the last check, or null. */
+  static Health bestOf(List<Health> all, LicenseException error) {
     for (State state : BEST_FIRST) {
       Optional<Health> first = all.stream().filter(one -> one.state() == state).findFirst();
       if (first.isPresent()) {

@@ -82,6 +82,7 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
 
   private final Deque<Runnable> events = new ArrayDeque<>();
   private final List<Connection.Listener> connected = new ArrayList<>();
+  private final List<Connection.Listener> lookups = new ArrayList<>();
   private final List<JsonObject> grants = new ArrayList<>();
   private Executor delivery = events::add;
   private int epoch = 1;
@@ -110,6 +111,9 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
     dialsMs.add(clocks.now().monotonicMs());
     dialledHosts.add(address.host());
     connected.add(listener);
+    if (isResolverSilent) {
+      lookups.add(listener);
+    }
     tell(listener, isResolverSilent ? listener::lookingUp : () -> reach(listener));
     return new Connection() {
       @Override
@@ -161,6 +165,14 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
     connected.forEach(listener -> tell(listener, listener::resolved));
   }
 
+  /** Ends the pending lookups. Their connections go on. */
+  void reachAll() {
+    isResolverSilent = false;
+    lookups.forEach(listener -> tell(listener, () -> reach(listener)));
+    lookups.clear();
+    run(0);
+  }
+
   private void reach(Connection.Listener listener) {
     if (isDown) {
       listener.failed("refused");
@@ -199,6 +211,20 @@ public final class ScriptedServer implements Connection.Network, ProcessTable {
   /** Sends a message that the script has not foreseen. */
   void send(String json) {
     connected.forEach(listener -> tell(listener, () -> listener.received(json.replace('\'', '"'))));
+    run(0);
+  }
+
+  /** Serves a queued checkout on the oldest connection. */
+  void grantQueued(long seq) {
+    JsonObject notice =
+        JsonObject.EMPTY
+            .with("t", "granted")
+            .with("seq", seq)
+            .with("epoch", epoch)
+            .with("licenseHash", licenseHash())
+            .with("grant", grant(seq));
+    Connection.Listener listener = connected.get(0);
+    tell(listener, () -> listener.received(notice.toString()));
     run(0);
   }
 

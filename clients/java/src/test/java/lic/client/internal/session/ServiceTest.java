@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The logic of a client that works for many users. */
 class ServiceTest implements GrantedSeat.Owner {
   private static final int USERS = 10_000;
+  private static final int BURST = 2000;
   private static final double TIMEOUT_MS = Call.TIMEOUT_MS_DEFAULT;
 
   private ScriptedServer server = upgraded(Log.NONE);
@@ -63,6 +64,17 @@ class ServiceTest implements GrantedSeat.Owner {
   private Seat hold(String user) {
     var done = assertInstanceOf(Call.Done.class, checkout(user, 0).updates().poll());
     return new GrantedSeat(done.holdings().get(0), this, server.clocks, new Threads());
+  }
+
+  /** The checkouts have the sequence numbers from 1 on. */
+  private List<Call> queueBurst() {
+    var calls = new ArrayList<Call>();
+    for (int at = 0; at < BURST; at++) {
+      server.answerNext("checkout", "{'t':'queued','place':{'position':1}}");
+      calls.add(checkout("user" + at, LEASE_MS));
+      assertInstanceOf(Call.Waiting.class, calls.get(at).updates().poll());
+    }
+    return calls;
   }
 
   private static String errorOf(Call call) {
@@ -106,6 +118,32 @@ class ServiceTest implements GrantedSeat.Owner {
       assertEquals("WAIT_OVER", errorOf(call));
     }
     assertEquals(USERS, server.heard("cancel").size());
+  }
+
+  @Test
+  void noticesForManyWaitersCauseNoResumeWhileARequestIsUnanswered() {
+    List<Call> waiting = queueBurst();
+    server.answerNext("checkout", "{}");
+    checkout("late", 0);
+    for (int seq = 1; seq <= BURST; seq++) {
+      String denial = "{'code':'WAIT_OVER','message':'No seat.'}";
+      server.send("{'t':'denied','epoch':1,'seq':" + seq + ",'denial':" + denial + "}");
+    }
+    assertEquals(List.of(), server.heard("resume"));
+    waiting.forEach(call -> assertEquals("WAIT_OVER", errorOf(call)));
+  }
+
+  @Test
+  void keepsItsConnectionWhileGrantsForManyWaitersAwaitANewLicense() {
+    List<Call> waiting = queueBurst();
+    server.license = Signer.license("\"count\":" + BURST);
+    server.isResolverSilent = true;
+    for (int seq = 1; seq <= BURST; seq++) {
+      server.grantQueued(seq);
+    }
+    server.reachAll();
+    assertEquals(List.of(), server.heard("resume"));
+    waiting.forEach(call -> assertInstanceOf(Call.Done.class, call.updates().poll()));
   }
 
   @Test

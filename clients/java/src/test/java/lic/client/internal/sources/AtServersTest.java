@@ -2,11 +2,15 @@ package lic.client.internal.sources;
 
 import static lic.client.testing.Failures.assertFails;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
+import lic.client.SeatLostException;
+import lic.client.Source;
 import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.session.Call;
 import lic.client.internal.wire.Body;
@@ -62,6 +66,18 @@ class AtServersTest {
       List<FailedSource> tried = ask(failingWith(code), failingWith("UNKNOWN_FEATURE")).failures();
       assertEquals(code, FailedSource.summary(tried, FailedSource::error).code());
     }
+  }
+
+  @Test
+  void theErrorOfSeveralSourcesKeepsTheTypeOfALostSeat() {
+    var server = new Source(Source.Kind.SERVER);
+    List<FailedSource> tried =
+        List.of(
+            new FailedSource(server, new LicenseException("UNKNOWN_FEATURE", "No.")),
+            new FailedSource(server, new SeatLostException("GRANT_ENDED", "No.", "a", "revoked")));
+    LicenseException error = FailedSource.summary(tried, FailedSource::error);
+    assertInstanceOf(SeatLostException.class, error);
+    assertEquals(Set.of("feature", "reason", "sources"), error.details().keySet());
   }
 
   @Test

@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import lic.client.Health;
+import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
@@ -46,7 +48,9 @@ class SourceWatchTest {
 
   @AfterEach
   void close() {
-    sources.close();
+    if (sources != null) {
+      sources.close();
+    }
     threads.join(Duration.ofMinutes(1));
   }
 
@@ -99,6 +103,37 @@ class SourceWatchTest {
       assertFails("NO_SERVER", sources::connect);
       install();
       assertEquals(AVAILABLE, checked());
+    }
+  }
+
+  @Test
+  void hasTheBestStateOfItsSources() throws IOException {
+    try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      desktop.env.put("ACME_LICENSE_SERVERS", "127.0.0.1:" + silent.getLocalPort());
+      desktop.env.put("LIC_SERVERS", "127.0.0.1:no-port");
+      open();
+      assertEquals(Health.State.CONNECTING, checked().state());
+      Path paid = install();
+      assertEquals(AVAILABLE, checked());
+      Files.delete(paid);
+      assertEquals(Health.State.CONNECTING, checked().state());
+    }
+  }
+
+  @Test
+  void prefersAvailableToReconnectingToConnectingToUnavailable() {
+    var down = new Health(new LicenseException("NO_SERVER", "One source is down."));
+    var ofAll = new LicenseException("NO_SERVER", "All sources are down.");
+    var all = new ArrayList<>(List.of(down));
+    assertEquals(down, SourceWatch.bestOf(all, null));
+    assertEquals(new Health(ofAll), SourceWatch.bestOf(all, ofAll));
+    for (Health better :
+        List.of(
+            new Health(Health.State.CONNECTING),
+            new Health(Health.State.RECONNECTING),
+            AVAILABLE)) {
+      all.add(better);
+      assertEquals(better, SourceWatch.bestOf(all, ofAll));
     }
   }
 
