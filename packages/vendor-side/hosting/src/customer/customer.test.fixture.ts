@@ -208,9 +208,9 @@ export class TestClient {
     });
   }
 
-  heartbeat(): Promise<ServerMessage> {
+  heartbeat(epoch = this.#epoch): Promise<ServerMessage> {
     const number = ++this.#id;
-    return this.#exchange(`heartbeat ${number}`, { t: 'heartbeat', session: this.session, epoch: this.#epoch, number });
+    return this.#exchange(`heartbeat ${number}`, { t: 'heartbeat', session: this.session, epoch, number });
   }
 
   close(kind: CloseKind = 'orderly'): void {

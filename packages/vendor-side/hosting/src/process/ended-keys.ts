@@ -101,6 +101,7 @@ export class EndedKeys {
     // A server sleeps only without sessions, and an ended key opens none.
     if (request.t === 'resume')
       return { t: 'error', id: request.id, code: 'ENDED', message: 'The session has ended.', retryable: false };
+    if (request.t === 'heartbeat') return { t: 'heartbeatRefused', number: request.number, code: 'ENDED' };
     const cause = request.t === 'hello' || request.t === 'return' ? request.t : 'other';
     if (this.#wakeUps[cause].take(this.#runtime.monotonic())) return 'wake';
     const id = 'id' in request ? request.id : undefined;

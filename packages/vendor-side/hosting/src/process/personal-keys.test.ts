@@ -205,6 +205,13 @@ describe('an ended key', () => {
     expect(customer.seen.starts).toBe(starts);
   });
 
+  it('wakes no server with the probes of a client that reports its health', { tags: 'slow' }, async () => {
+    const { customer, ann } = await asleepAfterRemoval();
+    const { starts } = customer.seen;
+    const answer = await customer.until((await customer.dial(ann)).heartbeat(1));
+    expect([answer.t, customer.seen.starts]).toEqual(['heartbeatRefused', starts]);
+  });
+
   it('gets no repeat of a welcome that the server has sent without control', { tags: 'slow' }, async () => {
     const customer = await KeyedCustomer.start();
     const ann = await customer.issue('ann');
