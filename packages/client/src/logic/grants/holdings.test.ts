@@ -48,7 +48,7 @@ test('an answer or a checkin reads no other grant, also after a loss', () => {
   checkIn(second, 10_000);
 });
 
-test('a heartbeat lists no more idle times than the protocol allows', () => {
+test('a heartbeat lists no more idle times than the protocol allows', { tags: 'slow' }, () => {
   const holdings = new Holdings(() => {});
   for (let seq = 0; seq <= protocolLimits.grantsMax; seq++) holdings.active(hold(holdings, seq), at(0));
   expect(holdings.idle(1)).toHaveLength(protocolLimits.grantsMax);
