@@ -1,19 +1,22 @@
 import { activeBookings } from '../bookings/booking-keys.ts';
 import { allowedDraw } from '../bookings/draws.ts';
 import { partsOf } from '../bookings/joint-bookings.ts';
-import { openSourcesFor } from '../policy/access.ts';
+import { evaluatePolicy, openSourcesFor } from '../policy/access.ts';
 import { type Demand, demandsOf, roomAfter } from '../policy/limit-demands.ts';
+import { exceededAt } from '../policy/max-rules.ts';
 import { isAllClosed } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { standingAt } from '../state/limit-waiters.ts';
 import type { QueuedCheckout } from '../state/records.ts';
+import { sharerOf } from './awaited-limits.ts';
 import { admitToQueue } from './queue.ts';
+import { firstOffered } from './seat-search.ts';
 import { serveEntry, serveOffers } from './serve-queue.ts';
 
 /** Ends a command: serves the entries that need no free seat, and admits those that their limits allow. */
 export function serveAndAdmit(state: LedgerState): void {
   do serveOffers(state);
-  while (drawForWaiter(state) || admitWaiters(state));
+  while (drawForWaiter(state) || shareWithWaiter(state) || admitWaiters(state));
 }
 
 /**
@@ -60,8 +63,8 @@ function allowedCounts(parts: readonly QueuedCheckout[], demands: readonly Deman
 }
 
 /**
- * Serves the earliest waiter that is the first under its key and can draw from a booking. A limit that counts the
- * booking has no room for it otherwise. Returns whether there was one. O(bookings that such waiters name).
+ * Serves the earliest waiter that is the first of its key and feature and can draw from a booking. A limit that counts
+ * the booking has no room for it otherwise. Returns whether there was one. O(bookings that such waiters name).
  */
 function drawForWaiter(state: LedgerState): boolean {
   const { limitDraws } = state;
@@ -70,13 +73,36 @@ function drawForWaiter(state: LedgerState): boolean {
   for (const key of limitDraws.keysToTry) {
     const bookings = activeBookings(state, key);
     if (bookings.length === 0) limitDraws.keysToTry.delete(key);
-    else if (bookings.some(({ count }) => count > 0)) waiters.push(limitDraws.firstUnder(key)!);
+    else if (bookings.some(({ count }) => count > 0)) waiters.push(...limitDraws.firstUnder(key));
   }
   for (const waiter of waiters.sort((a, b) => a.serial - b.serial)) {
     state.visits++;
     const claim = { ...waiter, feature: waiter.feature.name };
     const part = allowedDraw(state, waiter.booking!, openSourcesFor(state, waiter), claim);
     if (part === undefined) continue;
+    admitToQueue(state, waiter, part.count);
+    serveEntry(state, waiter, part);
+    return true;
+  }
+  return false;
+}
+
+/**
+ * Serves the first waiter that can share a seat which a queue entry has just got. A limit that counts the share needs
+ * no room for it. Returns whether there was one.
+ */
+function shareWithWaiter(state: LedgerState): boolean {
+  const { limitShares } = state;
+  for (const sharer of limitShares.served) {
+    limitShares.served.delete(sharer);
+    const waiter = limitShares.firstOf(sharer);
+    if (waiter === undefined) continue;
+    state.visits++;
+    const sources = openSourcesFor(state, waiter).filter(({ pool }) => sharerOf(pool, waiter) === sharer);
+    const part = firstOffered(sources, waiter);
+    if (part === undefined) continue;
+    const claim = { ...waiter, feature: waiter.feature.name, count: part.count };
+    if (exceededAt(state, evaluatePolicy(state, claim.feature, claim), part.source, claim) !== undefined) continue;
     admitToQueue(state, waiter, part.count);
     serveEntry(state, waiter, part);
     return true;

@@ -1,17 +1,27 @@
 import { partsOf } from '../bookings/joint-bookings.ts';
+import { sourcesFor } from '../policy/access.ts';
 import { demandsOf } from '../policy/limit-demands.ts';
+import { holderKey, isSharedKey } from '../pools/holders.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import type { QueuedCheckout } from '../state/records.ts';
+import type { Pool, QueuedCheckout } from '../state/records.ts';
 
-/** Registers a waiter with its limits. A booking is registered once it has all its parts. */
+/** Registers a waiter with its limits and its sharers. A booking is registered once it has all its parts. */
 export function awaitLimits(state: LedgerState, entry: QueuedCheckout): void {
   if (entry.isBooking && entry.featuresToBook.at(-1) !== entry.feature.name) return;
   const parts = partsOf(entry);
   state.limitWaiters.add(parts[0]!, demandsOf(state, parts));
+  state.limitShares.add(entry, new Set(sourcesFor(state, entry).flatMap(({ pool }) => sharerOf(pool, entry) ?? [])));
+}
+
+/** A text that is equal for all checkouts that may share a seat of the pool. Undefined if this one shares none. */
+export function sharerOf(pool: Pool, entry: QueuedCheckout): string | undefined {
+  const key = holderKey(pool, entry);
+  return key !== undefined && isSharedKey(key) ? `${pool.serial} ${key}` : undefined;
 }
 
 /** Registers all waiters again, after the license, the policy or a group has changed. O(queue entries). */
 export function refreshLimitWaiters(state: LedgerState): void {
   state.limitWaiters.clear();
+  state.limitShares.clear();
   for (const entry of state.queuedCheckouts.walk()) if (entry.limitAt !== undefined) awaitLimits(state, entry);
 }

@@ -140,6 +140,40 @@ describe('a checkout that waits for a limit', () => {
     expect(queue()).toEqual(['ann 1 waiting']);
   });
 
+  it('draws from its booking, past an earlier checkout of another feature under the same key', () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1, '*')], [cad, { name: 'mesh', count: 5 }]);
+    const booking = secretHash('job');
+    hold('ann', { book: true, booking });
+    hold('ann', {}, 'mesh');
+    expect(newClient(fixture, 'ann').checkout('mesh', { ...wait, booking }).kind).toBe('queued');
+    const checkIn = hold('ann', { booking });
+    expect(ask('ann', { ...wait, booking })).toBe('queued');
+    checkIn();
+    expect(queue()).toEqual([]);
+  });
+
+  it('shares the seat that an earlier waiter gets', () => {
+    const shared: TestFeature = { ...cad, sharedBy: ['key'], sharersMax: 3 };
+    const { fixture, ask, hold, queue, served } = siteWith([eachUser(1)], [shared]);
+    const checkIn = hold('ann', { shareKey: 'first' });
+    for (const shareKey of ['a', 'b', 'a', 'a', 'a']) ask('ann', { ...wait, shareKey });
+    checkIn();
+    served();
+    expect([...fixture.ledger.grants()]).toHaveLength(3);
+    expect(fixture.ledger.pools()).toMatchObject([{ inUse: 1 }]);
+    expect(queue()).toEqual(['ann 1 waiting', 'ann 1 waiting']);
+  });
+
+  it("shares no seat that would exceed its own user's limit", () => {
+    const { ask, hold, queue, served } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'] }]);
+    const checkIn = hold('ann', { shareKey: 'first' });
+    hold('bob', { shareKey: 'second' });
+    for (const user of ['ann', 'bob']) ask(user, { ...wait, shareKey: 'a' });
+    checkIn();
+    expect(served()).toEqual(['ann 1']);
+    expect(queue()).toEqual(['bob 1 waiting']);
+  });
+
   it('follows a new policy', () => {
     const { ask, hold, queue, setRules } = siteWith([eachUser(2)]);
     hold('ann', { count: 2 });

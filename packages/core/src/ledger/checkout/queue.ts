@@ -174,6 +174,7 @@ function quitOutside(state: LedgerState, entry: QueuedCheckout): void {
   unfileEntry(state, entry);
   state.limitWaiters.delete(entry);
   state.limitDraws.delete(entry);
+  state.limitShares.delete(entry);
   state.limitPlaces.count(entry, -1);
 }
 

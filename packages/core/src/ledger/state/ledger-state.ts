@@ -23,6 +23,7 @@ import { type IndexedPolicy, policyUnder } from './indexed-policy.ts';
 import { LedgerGlobals, streamGlobals } from './ledger-globals.ts';
 import { LimitDraws } from './limit-draws.ts';
 import { LimitPlaces } from './limit-places.ts';
+import { LimitShares } from './limit-shares.ts';
 import { LimitWaiters } from './limit-waiters.ts';
 import { writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
@@ -133,6 +134,7 @@ export class LedgerState extends LedgerGlobals {
   readonly limitWaiters = new LimitWaiters();
   readonly limitPlaces = new LimitPlaces();
   readonly limitDraws = new LimitDraws();
+  readonly limitShares = new LimitShares();
   /** The entries that are in a queue after a wait for a limit, in the order of their admission. */
   readonly admitted = new SortedList<QueuedCheckout>((a, b) => a.turn - b.turn);
   /** Raised whenever the order of queue entries, or the pools and rules that apply to them, may have changed. */

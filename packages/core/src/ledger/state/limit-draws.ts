@@ -4,15 +4,18 @@ import type { QueuedCheckout } from './records.ts';
 
 /** The checkouts that wait for a limit, and could draw from a booking instead. Derived. */
 export class LimitDraws {
-  readonly #byKey = new Map<string, SortedList<QueuedCheckout>>();
+  /** By booking key, and then by feature. */
+  readonly #byKey = new Map<string, Map<string, SortedList<QueuedCheckout>>>();
   /** The keys of such checkouts under which there may be a booking. */
   readonly keysToTry = new Set<string>();
 
   add(entry: QueuedCheckout): void {
     const { booking: key, isBooking } = entry;
     if (key === undefined || isBooking) return;
-    const waiters = this.#byKey.get(key) ?? byArrival();
-    this.#byKey.set(key, waiters);
+    const byFeature = this.#byKey.get(key) ?? new Map<string, SortedList<QueuedCheckout>>();
+    this.#byKey.set(key, byFeature);
+    const waiters = byFeature.get(entry.feature.name) ?? byArrival();
+    byFeature.set(entry.feature.name, waiters);
     waiters.add(entry);
     this.keysToTry.add(key);
   }
@@ -20,9 +23,11 @@ export class LimitDraws {
   delete(entry: QueuedCheckout): void {
     const { booking: key, isBooking } = entry;
     if (key === undefined || isBooking) return;
-    const waiters = this.#byKey.get(key)!;
+    const byFeature = this.#byKey.get(key)!;
+    const waiters = byFeature.get(entry.feature.name)!;
     waiters.delete(entry);
-    if (waiters.length > 0) return;
+    if (waiters.length === 0) byFeature.delete(entry.feature.name);
+    if (byFeature.size > 0) return;
     this.#byKey.delete(key);
     this.keysToTry.delete(key);
   }
@@ -32,7 +37,8 @@ export class LimitDraws {
     if (this.#byKey.has(key)) this.keysToTry.add(key);
   }
 
-  firstUnder(key: string): QueuedCheckout | undefined {
-    return this.#byKey.get(key)?.first();
+  /** The first waiter for each feature. */
+  firstUnder(key: string): readonly QueuedCheckout[] {
+    return [...(this.#byKey.get(key)?.values() ?? [])].map((waiters) => waiters.first()!);
   }
 }

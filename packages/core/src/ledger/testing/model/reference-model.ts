@@ -13,6 +13,7 @@ import {
   ledgerVersions,
 } from '../../contract/ledger-versions.ts';
 import { planReset } from '../../terms/reset-plan.ts';
+import type { Part } from './model-grants.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
@@ -34,6 +35,9 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelSpellings {
+  /** The sharers that have got a seat from the queue in this command. */
+  readonly #served = new Set<string>();
+
   constructor(command: InitializeCommand) {
     super(featuresOf(command), command);
     this.ledgerVersion = command.ledgerVersion;
@@ -51,14 +55,43 @@ export class ReferenceModel extends ModelSpellings {
     this.trim();
     const mayServe = (this.isOpen || this.wait !== null) && !this.isYielding;
     do if (mayServe) this.#serveOffers();
-    while ((mayServe && this.#drawForWaiter()) || this.admitWaiters());
+    while ((mayServe && this.#drawForWaiter()) || this.#shareWithWaiter() || this.admitWaiters());
     return reply;
   }
 
-  /** The first checkout under a key that waits for a limit may draw from a booking that has unused seats. */
+  protected override serve(entry: Waiting, part: Part): ModelGrant {
+    const sharer = this.#sharerOf(part.pool, entry);
+    if (sharer !== undefined) this.#served.add(sharer);
+    return super.serve(entry, part);
+  }
+
+  #sharerOf(pool: Part['pool'], entry: Waiting): string | undefined {
+    const holder = this.holder(pool, entry);
+    return holder?.isShared === true ? `${pool.key} ${holder.terms}` : undefined;
+  }
+
+  /** The first checkout that waits for a limit may share a seat that a queue entry has just got. */
+  #shareWithWaiter(): boolean {
+    for (const sharer of this.#served) {
+      this.#served.delete(sharer);
+      const sharesIn = (entry: Waiting) => (pool: Part['pool']) => this.#sharerOf(pool, entry) === sharer;
+      const entry = this.outside.find((one) => this.admitted(one).some(sharesIn(one)));
+      if (entry === undefined) continue;
+      const part = this.firstOffered(this.open(entry).filter(sharesIn(entry)), entry);
+      if (part === undefined || this.exceeded(part.pool, { ...entry, count: part.count }) !== undefined) continue;
+      this.outside = this.outside.filter((one) => one !== entry);
+      this.serve(entry, part);
+      return true;
+    }
+    return false;
+  }
+
+  /** The first checkout of a key and feature that waits for a limit may draw from a booking that has unused seats. */
   #drawForWaiter(): boolean {
     const waiters = this.outside.filter(({ booking, book }) => booking !== undefined && book !== true);
-    for (const entry of waiters.filter((one) => waiters.find(({ booking }) => booking === one.booking) === one)) {
+    const isFirst = (one: Waiting): boolean =>
+      waiters.find(({ booking, feature }) => booking === one.booking && feature === one.feature) === one;
+    for (const entry of waiters.filter(isFirst)) {
       const bookings = this.held.filter((one) => one.booked !== undefined && one.booking === entry.booking);
       const hasSeats = bookings.some(({ count, ending }) => count > 0 && ending === null);
       const part = hasSeats ? this.allowedDraw(entry, this.open(entry)) : undefined;
