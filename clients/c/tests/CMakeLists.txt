@@ -29,7 +29,7 @@ endif()
 add_test_program(api ${api_sources})
 
 # These need no server, so ctest can run them on any system.
-foreach(group json text arguments engine silence storm processes proxy holders hosted tally)
+foreach(group json text arguments engine silence storm processes proxy holders hosted tally crowd)
   add_test(NAME ${group} COMMAND unit ${group})
 endforeach()
 foreach(group coverage settings host-ids proxies local-decisions local-time local-stores license-texts access-proofs)

@@ -14,6 +14,10 @@ static bool has_change(const lic_seat *seat) {
   return state != LIC_LOST && (seat->announced != state || (atomic_get(&seat->was_seen_lost) && lic_holds(seat)));
 }
 
+void callbacks_note_change(const lic_seat *seat) {
+  if (!seat->is_checked_in && has_change(seat)) seat->client->callbacks.is_due = true;
+}
+
 static lic_seat *first_changed(lic_seat *seat) {
   while (seat != NULL && !has_change(seat)) seat = seat->next;
   return seat;
@@ -44,6 +48,7 @@ void callbacks_announce(lic_client *client) {
     lic_seat *seat = first_changed(client->callbacks.resume_at);
     if (seat == NULL) seat = first_changed(client->seats);
     client->callbacks.resume_at = seat;
+    client->callbacks.is_due = seat != NULL;
     if (seat == NULL) return;
     announce(client, seat);
   }
@@ -60,14 +65,14 @@ void callbacks_await_losses(lic_client *client) {
   int64_t now_ms = client->clock.now.monotonic_ms;
   int64_t until_ms = blocked_time_ended_ms(&client->clock.blocked, now_ms) + LOSS_WAIT_MS;
   if (now_ms >= until_ms || callbacks_are_calling(client)) return;
-  seats_notice_losses(client);
+  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) seat_notice_loss(seat);
   client_wake_waiters(client);
   client_await(client, are_losses_announced, NULL, until_ms);
 }
 
 static bool has_work(const lic_client *client, const void *unused) {
   (void)unused;
-  return client->is_closed || first_changed(client->seats) != NULL;
+  return client->is_closed || client->callbacks.is_due;
 }
 
 static void run(void *argument) {

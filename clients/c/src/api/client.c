@@ -52,25 +52,43 @@ struct waiter {
   struct condition woken;
 };
 
-void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms) {
+static void sleep_until(lic_client *client, struct waiter *waiter, int64_t until_ms) {
   struct clock *clock = &client->clock;
-  struct waiter waiter = {.next = client->waiters, .condition = condition, .subject = subject};
-  condition_init(&waiter.woken);
-  if (waiter.next != NULL) waiter.next->previous = &waiter;
-  client->waiters = &waiter;
+  condition_init(&waiter->woken);
   if (clock->wake_at_ms <= clock->now.monotonic_ms) waker_wake(client->waker);
-  while (!condition(client, subject) && clock->now.monotonic_ms < until_ms) {
-    condition_wait(&waiter.woken, &client->monitor, until_ms - clock->now.monotonic_ms);
+  while (!waiter->condition(client, waiter->subject) && clock->now.monotonic_ms < until_ms) {
+    condition_wait(&waiter->woken, &client->monitor, until_ms - clock->now.monotonic_ms);
     clock->now = system_now();
   }
+  condition_free(&waiter->woken);
+}
+
+void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms) {
+  struct waiter waiter = {.next = client->waiters, .condition = condition, .subject = subject};
+  if (waiter.next != NULL) waiter.next->previous = &waiter;
+  client->waiters = &waiter;
+  sleep_until(client, &waiter, until_ms);
   *(waiter.previous == NULL ? &client->waiters : &waiter.previous->next) = waiter.next;
   if (waiter.next != NULL) waiter.next->previous = waiter.previous;
-  condition_free(&waiter.woken);
+}
+
+void client_await_call(lic_client *client, struct call *call, client_condition *condition, const void *subject) {
+  struct waiter waiter = {.condition = condition, .subject = subject};
+  call->waiter = &waiter;
+  sleep_until(client, &waiter, NEVER_MS);
+  call->waiter = NULL;
+}
+
+static void wake_if_due(const lic_client *client, struct waiter *waiter) {
+  if (waiter->condition(client, waiter->subject)) condition_notify_all(&waiter->woken);
 }
 
 void client_wake_waiters(const lic_client *client) {
-  for (struct waiter *waiter = client->waiters; waiter != NULL; waiter = waiter->next) {
-    if (waiter->condition(client, waiter->subject)) condition_notify_all(&waiter->woken);
+  for (struct waiter *waiter = client->waiters; waiter != NULL; waiter = waiter->next) wake_if_due(client, waiter);
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    for (const struct call *call = calls_first_to_review(&triad->engine.calls); call != NULL; call = call->next) {
+      if (call->waiter != NULL) wake_if_due(client, call->waiter);
+    }
   }
 }
 

@@ -62,7 +62,10 @@ struct lic_client {
   struct triad *triads;
   struct way_settings ways;
   lic_seat *seats;
+  /** Except for those that wait for a call, which points to its waiter. */
   struct waiter *waiters;
+  /** Until then steps are brief, monotonic. */
+  int64_t full_step_ms;
   struct callbacks callbacks;
   struct disk disk;
   struct poster poster;
@@ -94,6 +97,9 @@ typedef bool client_condition(const lic_client *client, const void *subject);
 
 /** With the lock: waits until the condition is true, or the monotonic clock has reached `until_ms`. */
 void client_await(lic_client *client, client_condition *condition, const void *subject, int64_t until_ms);
+
+/** The same without a time limit, for a condition that concerns a call of a triad. */
+void client_await_call(lic_client *client, struct call *call, client_condition *condition, const void *subject);
 
 /** With the lock: wakes the threads whose conditions are true. Hundreds may wait, so the others sleep on. */
 void client_wake_waiters(const lic_client *client);

@@ -100,7 +100,7 @@ void local_seats_confirm(const struct local_seats *seats) {
       if (retake_is_wanted(seat)) seats->holder->due_ms = LONG_AGO_MS;
     }
   }
-  seats_publish(seats->client);
+  for (lic_seat *seat = seats->client->seats; seat != NULL; seat = seat->next) seat_step(seat);
 }
 
 bool local_seats_open(const struct local_seats *seats, const struct local_request *request,

@@ -3,6 +3,31 @@
 #include "api/hosted_refresh.h"
 #include "api/seat.h"
 
+enum {
+  /** The pause between full steps grows with their cost. With fewer grants and queued calls, each step is full. */
+  ITEMS_PER_PAUSE_MS = 100,
+  FULL_STEP_PAUSE_MS_MAX = 250,
+};
+
+/** A full step looks at every seat and queued call, and a brief one only at what has changed. */
+static void choose_extent(lic_client *client) {
+  struct clock *clock = &client->clock;
+  clock->is_brief = !client->is_closed && !clock_reached(clock, client->full_step_ms);
+  if (clock->is_brief) return;
+  size_t count = 0;
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    count += triad->engine.holdings.by_id.count + triad->engine.calls.queued.count;
+  }
+  client->full_step_ms =
+      clock->now.monotonic_ms + lesser((int64_t)(count / ITEMS_PER_PAUSE_MS), FULL_STEP_PAUSE_MS_MAX);
+}
+
+static void prepare_next_step(lic_client *client) {
+  client->clock.is_brief = !client->is_closed && client->clock.now.monotonic_ms < client->full_step_ms;
+  if (!client->clock.is_brief) return;
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) holdings_rest(&triad->engine.holdings);
+}
+
 static void notice_block(lic_client *client) {
   int64_t blocked_ms = blocked_time_note_step(&client->clock.blocked, client->clock.now.monotonic_ms);
   if (blocked_ms < BLOCK_NOTABLE_MS_MIN) return;
@@ -12,12 +37,13 @@ static void notice_block(lic_client *client) {
 /** The product sees that a seat has ended before the servers do (guarantee L5 Ending grants). */
 void client_step(lic_client *client) {
   notice_block(client);
-  seats_notice_losses(client);
-  seats_report_activity(client);
   client->clock.wake_at_ms = NEVER_MS;
+  choose_extent(client);
+  seats_visit(client, seat_notice_loss);
+  seats_visit(client, seat_report_activity);
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) triad_step(client, triad);
   hosted_refresh_step(client);
-  seats_publish(client);
+  seats_visit(client, seat_step);
   for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
     // Sets the alarm, so that a step wakes the thread of the disk.
     clock_reached(&client->clock, holder->due_ms);
@@ -26,6 +52,7 @@ void client_step(lic_client *client) {
   if (client->health.is_watched) clock_reached(&client->clock, client->health.due_ms);
   refresher_cancel_unused(client);
   client_wake_waiters(client);
+  prepare_next_step(client);
   blocked_time_expect_step(&client->clock.blocked, client->clock.wake_at_ms);
 }
 

@@ -95,6 +95,7 @@ lic_status lic_open(const lic_options *options, lic_client **client, lic_error *
 void client_begin_closing(lic_client *client) {
   callbacks_await_losses(client);
   client->is_closed = true;
+  client->clock.is_brief = false;
   seats_end_all(client);
   refresher_cancel_unused(client);
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_say_goodbye(&triad->engine);

@@ -28,7 +28,7 @@ static void set_state(lic_seat *seat, lic_state state) {
   if (seat->local != NULL && state == LIC_LOST) seat->holder->due_ms = LONG_AGO_MS;
 }
 
-static void publish(lic_seat *seat) {
+static void update_state(lic_seat *seat) {
   struct clock *clock = &seat->client->clock;
   if (retake_is_wanted(seat)) {
     set_state(seat, LIC_LOST);
@@ -46,8 +46,15 @@ static void publish(lic_seat *seat) {
   atomic_set(&seat->clock_offset_ms, term.clock_offset_ms);
   bool holds = !clock_reached(clock, term.until_monotonic_ms) && term_lasts(term, clock->now);
   set_state(seat, holds ? LIC_HOLDING : LIC_LOST);
+  // Only a full step reports the loss of a grant that rests.
+  if (holds) seat->client->full_step_ms = lesser(seat->client->full_step_ms, term.until_monotonic_ms);
   bool defers_loss = seat->local == NULL && seat->holding != NULL && holding_defers_loss(seat->holding, clock);
   if (!holds && !defers_loss && seat->announced != LIC_LOST) seat->owes_loss = true;
+}
+
+static void publish(lic_seat *seat) {
+  update_state(seat);
+  callbacks_note_change(seat);
 }
 
 static void open_seat(lic_seat *seat, lic_client *client) {
@@ -63,6 +70,7 @@ static void open_seat(lic_seat *seat, lic_client *client) {
 
 void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding) {
   holding->awaits_product = seat->on_change != NULL;
+  holding->seat = seat;
   seat->first = seat->holding = holding;
   seat->retakes = client->retakes;
   seat->offer = &holding->offer;
@@ -77,7 +85,9 @@ static void disown(const lic_seat *seat, struct holding *holding) {
 }
 
 void seat_replace_holding(lic_seat *seat, struct holding *holding) {
+  seat->holding->seat = NULL;
   if (seat->holding != seat->first) disown(seat, seat->holding);
+  holding->seat = seat;
   holding->awaits_product = seat->on_change != NULL;
   seat->holding = holding;
 }
@@ -90,19 +100,28 @@ void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *bor
   open_seat(seat, client);
 }
 
-void seats_notice_losses(const lic_client *client) {
-  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->triad == NULL || atomic_get(&seat->state) != LIC_HOLDING) continue;
-    if (client->clock.now.monotonic_ms < holding_term(seat->holding).until_monotonic_ms) continue;
-    set_state(seat, LIC_LOST);
-    if (seat->announced != LIC_LOST) seat->owes_loss = true;
+void seats_visit(const lic_client *client, void (*visit)(lic_seat *seat)) {
+  if (!client->clock.is_brief) {
+    for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) visit(seat);
+    return;
+  }
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    for (const struct holding *one = triad->engine.holdings.first_awake; one != NULL; one = one->next_awake) {
+      if (one->seat != NULL) visit(one->seat);
+    }
   }
 }
 
-void seats_report_activity(const lic_client *client) {
-  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->holding != NULL) seat->holding->active_at_ms = atomic_get(&seat->active_at_ms);
-  }
+void seat_notice_loss(lic_seat *seat) {
+  if (seat->triad == NULL || atomic_get(&seat->state) != LIC_HOLDING) return;
+  if (seat->client->clock.now.monotonic_ms < holding_term(seat->holding).until_monotonic_ms) return;
+  set_state(seat, LIC_LOST);
+  if (seat->announced != LIC_LOST) seat->owes_loss = true;
+  callbacks_note_change(seat);
+}
+
+void seat_report_activity(lic_seat *seat) {
+  if (seat->holding != NULL) seat->holding->active_at_ms = atomic_get(&seat->active_at_ms);
 }
 
 /** A product may exit when it is told of the expiry, so the file learns it first, unless the disk stalls. */
@@ -112,12 +131,10 @@ static bool is_recording_expiry(const lic_seat *seat) {
          !clock_reached(&seat->client->clock, seat->borrowed->marked_at_ms + RELEASE_WAIT_MS);
 }
 
-void seats_publish(lic_client *client) {
-  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    retake_step(seat);
-    if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &client->clock, &client->disk.marks);
-    if (!is_recording_expiry(seat)) publish(seat);
-  }
+void seat_step(lic_seat *seat) {
+  retake_step(seat);
+  if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &seat->client->clock, &seat->client->disk.marks);
+  if (!is_recording_expiry(seat)) publish(seat);
 }
 
 static void end_seat(lic_seat *seat) {
@@ -184,6 +201,7 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   if (waits) callbacks_await_losses(client);
   unlist(client, seat);
   end_seat(seat);
+  if (seat->holding != NULL) seat->holding->seat = NULL;
   refresher_cancel_unused(client);
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
   if ((seat->local != NULL || seat->borrowed != NULL) && waits) disk_await(client);

@@ -65,14 +65,17 @@ void seat_open_borrowed(lic_seat *seat, lic_client *client, struct borrowed *bor
 
 void seat_replace_holding(lic_seat *seat, struct holding *holding);
 
-/** Marks the seats whose lease has run out as lost, before an end can hide that (guarantee L4 Lost). */
-void seats_notice_losses(const lic_client *client);
+/** Visits all seats, or in a brief step those whose grants are awake. */
+void seats_visit(const lic_client *client, void (*visit)(lic_seat *seat));
+
+/** Marks a seat whose lease has run out as lost, before an end can hide that (guarantee L4 Lost). */
+void seat_notice_loss(lic_seat *seat);
 
 /** Passes the product's reports of activity to the engine. */
-void seats_report_activity(const lic_client *client);
+void seat_report_activity(lic_seat *seat);
 
-/** Brings the published states up to date, and sets the alarm for the ends of their terms. */
-void seats_publish(lic_client *client);
+/** Brings the published state up to date, and sets the alarm for the end of its term. */
+void seat_step(lic_seat *seat);
 
 /** Ends all seats as checked in. */
 void seats_end_all(lic_client *client);

@@ -106,7 +106,7 @@ bool waiting_run(lic_client *client, struct triad *triad, struct call *call, con
       wait.position = call->position;
       announce_position(client, request, wait.position);
     } else {
-      client_await(client, has_news, &wait, NEVER_MS);
+      client_await_call(client, call, has_news, &wait);
     }
   }
   call->has_caller = false;

@@ -91,6 +91,7 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
     if (item != NULL) hold_grant(calls, item, grant, &origin, &error);
     if (json_is_true(grant, "notOpen")) is_open = false;
   }
+  calls_note_dequeued(calls, call);
   call->stage = STAGE_CHECKING;
   if (call->has_result) calls_displace(calls);
   if (error.status != LIC_OK && !call->has_result) {
@@ -116,6 +117,7 @@ static void take_place(struct calls *calls, struct call *call, const struct json
 
 static void take_denial(struct calls *calls, struct call *call, const struct json *denial) {
   int64_t opens_at_ms = now_ms(calls) + greater(json_whole(denial, "leftMs"), OPENING_PAUSE_MS_MIN);
+  calls_note_dequeued(calls, call);
   if (call->has_result) {
     calls_finish(call);
   } else if (call->is_displaced) {
@@ -160,6 +162,7 @@ static void end_cancelled(struct calls *calls, struct call *cancel, const struct
   struct call *checkout = calls_queued(calls, cancel->checkout_seq);
   calls_finish(cancel);
   if (checkout == NULL) return;
+  calls_note_dequeued(calls, checkout);
   if (message_is(answer, "granted")) take_grants(calls, checkout, json_member(answer, "grant"), answer);
   calls_finish(checkout);
 }

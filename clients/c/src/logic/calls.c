@@ -45,7 +45,8 @@ static void unlist(struct calls *calls, struct call *call) {
 }
 
 static void free_unneeded(struct calls *calls, bool frees_all) {
-  for (struct call *call = calls->first, *next = NULL; call != NULL; call = next) {
+  struct call *first = frees_all ? calls->first : calls_first_to_review(calls);
+  for (struct call *call = first, *next = NULL; call != NULL; call = next) {
     next = call->next;
     if (!frees_all && (call->stage != STAGE_DONE || call->has_caller)) continue;
     unlist(calls, call);
@@ -61,10 +62,14 @@ void calls_free(struct calls *calls) {
 
 void calls_sweep(struct calls *calls) { free_unneeded(calls, false); }
 
-static void send_last(struct calls *calls, struct call *call) {
+static void list_last(struct calls *calls, struct call *call) {
   if (is_listed(calls, call)) unlist(calls, call);
   list_before(calls, call, NULL);
   if (calls->first_unqueued == NULL) calls->first_unqueued = call;
+}
+
+static void send_last(struct calls *calls, struct call *call) {
+  list_last(calls, call);
   call->stage = STAGE_UNSENT;
   call->is_displaced = false;
   call->deadline_ms = lesser(call->deadline_ms, calls->clock->now.monotonic_ms + call->timeout_ms);
@@ -95,6 +100,10 @@ void calls_note_queued(struct calls *calls, struct call *call) {
   call->is_indexed = true;
   call->indexed.hash = hash_of(call->checkout_seq);
   index_add(&calls->queued, &call->indexed);
+}
+
+void calls_note_dequeued(struct calls *calls, struct call *call) {
+  if (call->is_indexed) list_last(calls, call);
 }
 
 void calls_finish(struct call *call) {
@@ -164,15 +173,21 @@ int64_t calls_releasing_since_ms(const struct calls *calls) {
 }
 
 void calls_note_progress(struct calls *calls) {
+  if (calls->progress_ms == calls->clock->now.monotonic_ms) return;
+  calls->progress_ms = calls->clock->now.monotonic_ms;
   for (struct call *call = calls->first_unqueued; call != NULL; call = call->next) {
     if (call->request.attempt == 0) call->deadline_ms = calls->clock->now.monotonic_ms + call->timeout_ms;
   }
 }
 
-struct call *calls_first_in(const struct calls *calls, enum call_stage stage) {
-  struct call *call = calls->first;
-  while (call != NULL && call->stage != stage) call = call->next;
-  return call;
+struct call *calls_first_to_review(const struct calls *calls) {
+  return calls->clock->is_brief ? calls->first_unqueued : calls->first;
+}
+
+bool calls_are_queued(const struct calls *calls) {
+  const struct call *call = calls->first;
+  while (call != calls->first_unqueued && call->stage != STAGE_QUEUED) call = call->next;
+  return call != calls->first_unqueued;
 }
 
 struct call *calls_queued(const struct calls *calls, double seq) {
@@ -190,7 +205,7 @@ bool calls_are_pending(const struct calls *calls) {
 }
 
 bool calls_are_urgent(const struct calls *calls) {
-  const struct call *call = calls->last;
-  while (call != NULL && (call->has_result || call->stage == STAGE_QUEUED)) call = call->previous;
+  const struct call *call = calls->first_unqueued;
+  while (call != NULL && call->has_result) call = call->next;
   return call != NULL;
 }

@@ -69,7 +69,7 @@ struct request {
 
 /** The list of calls owns a call, and frees it once it is done and has no caller. Times are monotonic. */
 struct call {
-  /** By `checkout_seq`, from its entry into the queue until it is repeated or freed. */
+  /** By `checkout_seq`, from its entry into the queue until it leaves it. */
   struct index_entry indexed;
   bool is_indexed;
   struct call *next;
@@ -79,6 +79,8 @@ struct call {
   enum call_stage stage;
   /** A thread of the product points to it. */
   bool has_caller;
+  /** That thread while it sleeps, or NULL. */
+  struct waiter *waiter;
   /** `error` has the result. A call that was abandoned has its result before it is done. */
   bool has_result;
   /** An abandoned checkout has got seats ahead of this request, which may be denied for lack of them. */
@@ -145,12 +147,14 @@ int64_t call_wait_until_ms(const struct call *call);
 struct calls {
   struct clock *clock;
   struct holdings *holdings;
-  /** Those that have entered the queue come first. Thousands may, so whatever concerns requests passes over them. */
+  /** Those in the servers' queue come first. Thousands may, so whatever concerns requests passes over them. */
   struct call *first;
   /** The others, in the order in which they are sent, so those in flight are in the order of their numbers. */
   struct call *first_unqueued;
   struct call *last;
   struct index queued;
+  /** The time of the last calls_note_progress(). */
+  int64_t progress_ms;
 };
 
 void calls_free(struct calls *calls);
@@ -166,6 +170,9 @@ void calls_repeat(struct calls *calls, struct call *call);
 
 /** The servers have queued the checkout. */
 void calls_note_queued(struct calls *calls, struct call *call);
+
+/** The servers have granted, denied or cancelled a checkout that may have been queued. */
+void calls_note_dequeued(struct calls *calls, struct call *call);
 
 /** Ends a call that was answered. Unless it was abandoned, its result is what `error` says. */
 void calls_finish(struct call *call);
@@ -194,8 +201,11 @@ int64_t calls_releasing_since_ms(const struct calls *calls);
 /** The servers have answered a request. Waiting behind other requests does not count against a call's timeout. */
 void calls_note_progress(struct calls *calls);
 
-/** The first call in this stage, or NULL. */
-struct call *calls_first_in(const struct calls *calls, enum call_stage stage);
+/** Where the present step begins its walk through the list. */
+struct call *calls_first_to_review(const struct calls *calls);
+
+/** Whether any checkout is in the servers' queue. */
+bool calls_are_queued(const struct calls *calls);
 
 /** The queued checkout with this number, or NULL. */
 struct call *calls_queued(const struct calls *calls, double seq);

@@ -13,6 +13,8 @@ struct clock {
   /** When the next step is due, monotonic. */
   int64_t wake_at_ms;
   struct blocked_time blocked;
+  /** Steps skip the grants that rest and the calls in the servers' queue. A full step follows soon. */
+  bool is_brief;
 };
 
 /** Whether the monotonic clock has reached this time. If not, a step is due then. */

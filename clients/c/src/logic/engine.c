@@ -244,11 +244,11 @@ static void review_call(struct engine *engine, struct call *call) {
 static void review(struct engine *engine) {
   holdings_review(&engine->holdings);
   // A call that is repeated moves to the end of the list, so its successor is read first.
-  for (struct call *call = engine->calls.first, *next = NULL; call != NULL; call = next) {
+  for (struct call *call = calls_first_to_review(&engine->calls), *next = NULL; call != NULL; call = next) {
     next = call->next;
     review_call(engine, call);
   }
-  for (struct holding *holding = engine->holdings.first; holding != NULL; holding = holding->next) {
+  for (struct holding *holding = engine->holdings.first_awake; holding != NULL; holding = holding->next_awake) {
     if (holding_has_ended(holding) && !holding->awaits_product) calls_release(&engine->calls, holding);
   }
   calls_sweep(&engine->calls);

@@ -23,6 +23,24 @@ static void uncount(struct holding *holding) {
   holding->counted = NULL;
 }
 
+static void wake(struct holding *holding) {
+  struct holdings *holdings = holding->holdings;
+  if (holdings == NULL || holding->is_awake) return;
+  holding->is_awake = true;
+  holding->next_awake = NULL;
+  *(holdings->last_awake == NULL ? &holdings->first_awake : &holdings->last_awake->next_awake) = holding;
+  holdings->last_awake = holding;
+}
+
+static void wake_all(struct holdings *holdings) {
+  holdings->first_awake = holdings->last_awake = NULL;
+  holdings->resting_lease_ms = NEVER_MS;
+  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    holding->is_awake = false;
+    wake(holding);
+  }
+}
+
 static void free_unneeded(struct holdings *holdings, bool frees_all) {
   holdings->last = NULL;
   for (struct holding **at = &holdings->first; *at != NULL;) {
@@ -37,6 +55,7 @@ static void free_unneeded(struct holdings *holdings, bool frees_all) {
       at = &holding->next;
     }
   }
+  wake_all(holdings);
 }
 
 void holdings_free(struct holdings *holdings) {
@@ -52,6 +71,7 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
   struct holding *holding = malloc(sizeof *holding);
   if (holding == NULL) return NULL;
   *holding = (struct holding){
+      .holdings = holdings,
       .is_live = true,
       .is_owned = true,
       .wanted = *wanted,
@@ -69,6 +89,7 @@ struct holding *holdings_add(struct holdings *holdings, const struct wanted *wan
   index_add(&holdings->by_id, &holding->indexed);
   *(holdings->last == NULL ? &holdings->first : &holdings->last->next) = holding;
   holdings->last = holding;
+  wake(holding);
   return holding;
 }
 
@@ -86,30 +107,35 @@ static const struct lease *lease_of(const struct holding *holding) {
 }
 
 int64_t holdings_shortest_lease_ms(const struct holdings *holdings) {
-  int64_t shortest_ms = NEVER_MS;
-  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+  int64_t shortest_ms = holdings->resting_lease_ms;
+  for (const struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
     if (holding->is_live) shortest_ms = lesser(shortest_ms, holding->lease_ms);
   }
   return shortest_ms;
 }
 
 int64_t holdings_extension_ms(const struct holdings *holdings) {
-  int64_t least_ms = NEVER_MS;
-  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+  int64_t least_ms = holdings->resting_lease_ms == NEVER_MS ? NEVER_MS : holdings->lease.extension_ms;
+  for (const struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
     if (holding->is_live) least_ms = lesser(least_ms, lease_of(holding)->extension_ms);
   }
   return least_ms == NEVER_MS ? 0 : least_ms;
 }
 
+static int64_t resting_expiry_ms(const struct holdings *holdings) {
+  return holdings->resting_lease_ms == NEVER_MS ? NEVER_MS : holdings->lease.start_ms + holdings->resting_lease_ms;
+}
+
 int64_t holdings_first_expiry_ms(const struct holdings *holdings) {
-  int64_t first_ms = NEVER_MS;
-  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+  int64_t first_ms = resting_expiry_ms(holdings);
+  for (const struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
     if (holding->is_live) first_ms = lesser(first_ms, holding_term(holding).until_monotonic_ms);
   }
   return first_ms;
 }
 
 void holdings_begin_binding(struct holdings *holdings) {
+  wake_all(holdings);
   for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
     if (holding->bound_lease != NULL) holding->lease = holdings->lease;
     holding->bound_lease = NULL;
@@ -131,10 +157,10 @@ static bool is_held(const struct holding *holding) {
 }
 
 bool holdings_are_lost(const struct holdings *holdings) {
-  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+  for (const struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
     if (is_held(holding) && clock_reached(holdings->clock, holding_term(holding).until_monotonic_ms)) return true;
   }
-  return false;
+  return clock_reached(holdings->clock, resting_expiry_ms(holdings));
 }
 
 static struct tally *tally_of(struct holdings *holdings, const struct holding *holding) {
@@ -229,16 +255,33 @@ static void renew(struct holdings *holdings, struct holding *holding) {
 }
 
 void holdings_review(struct holdings *holdings) {
-  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) recount(holdings, holding);
-  for (struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+  if (!holdings->clock->is_brief) free_unneeded(holdings, false);
+  for (struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
+    recount(holdings, holding);
+  }
+  for (struct holding *holding = holdings->first_awake; holding != NULL; holding = holding->next_awake) {
     if (is_held(holding) && holding->bound_lease == NULL) follow_server(holdings, holding);
     if (is_held(holding)) renew(holdings, holding);
   }
-  free_unneeded(holdings, false);
+}
+
+void holdings_rest(struct holdings *holdings) {
+  struct holding *first = holdings->first_awake;
+  holdings->first_awake = holdings->last_awake = NULL;
+  for (struct holding *holding = first, *next = NULL; holding != NULL; holding = next) {
+    next = holding->next_awake;
+    holding->is_awake = false;
+    if (is_held(holding) && holding->bound_lease != NULL) {
+      holdings->resting_lease_ms = lesser(holdings->resting_lease_ms, holding->lease_ms);
+    } else if (holding->is_live) {
+      wake(holding);
+    }
+  }
 }
 
 void holding_end(struct holding *holding, const char *reason, const char *note) {
   if (holding_has_ended(holding)) return;
+  wake(holding);
   uncount(holding);
   text_format(holding->end_reason, sizeof holding->end_reason, "%s", reason[0] == '\0' ? "revoked" : reason);
   text_format(holding->end_note, sizeof holding->end_note, "%s", note == NULL ? "" : note);

@@ -32,6 +32,13 @@ struct holding {
   /** By its id. */
   struct index_entry indexed;
   struct holding *next;
+  /** NULL for a seat of a local license. */
+  struct holdings *holdings;
+  /** Brief steps look only at the holdings that are awake. The others rest. */
+  bool is_awake;
+  struct holding *next_awake;
+  /** The seat that shows its state to the product, or NULL. */
+  lic_seat *seat;
   /** The servers may still count it. */
   bool is_live;
   /** A call or a seat points to it. */
@@ -75,6 +82,10 @@ struct holdings {
   /** The oldest first. */
   struct holding *first;
   struct holding *last;
+  struct holding *first_awake;
+  struct holding *last_awake;
+  /** The shortest lease of the held grants that have gone to rest since the last full step; NEVER_MS if none has. */
+  int64_t resting_lease_ms;
   struct index by_id;
   /** Grants with a user count apart, since the servers may know the session under a name that any of them equals. */
   struct tally own_seats;
@@ -121,6 +132,9 @@ struct verdict holdings_check_units(struct holdings *holdings, const struct want
 
 /** Ends the grants that no license covers any more, and frees those that are not needed. */
 void holdings_review(struct holdings *holdings);
+
+/** Lets those rest that only an end, a resume or time can change. The first two wake them, as does a full step. */
+void holdings_rest(struct holdings *holdings);
 
 /** The first reason stays. `note` may be NULL. */
 void holding_end(struct holding *holding, const char *reason, const char *note);

@@ -23,7 +23,7 @@ int64_t patience_ms(const struct session *session, int64_t timeout_ms) {
   // A resume needs a commit, and another connection would only begin it again.
   if (session->resume.number != 0) return NEVER_MS;
   int64_t least_ms = session->has_slept ? lesser(short_patience_ms(session), AFTER_SLEEP_MS_MAX) : NEVER_MS;
-  for (const struct call *call = session->calls->first; call != NULL; call = call->next) {
+  for (const struct call *call = session->calls->first_unqueued; call != NULL; call = call->next) {
     least_ms = lesser(least_ms, patience_of_call_ms(session, call, timeout_ms));
   }
   return least_ms;

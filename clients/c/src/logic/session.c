@@ -48,7 +48,7 @@ bool session_needs_server(const struct session *session) {
 }
 
 int64_t session_lease_ms(const struct session *session) {
-  bool is_queued = calls_first_in(session->calls, STAGE_QUEUED) != NULL;
+  bool is_queued = calls_are_queued(session->calls);
   return lesser(holdings_shortest_lease_ms(session->calls->holdings), is_queued ? session->queue_lease_ms : NEVER_MS);
 }
 

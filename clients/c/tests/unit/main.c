@@ -36,6 +36,7 @@ static const struct {
     {"holders", test_holders, NULL},
     {"hosted", test_hosted, NULL},
     {"tally", test_tally, NULL},
+    {"crowd", test_crowd, NULL},
     {"access-proofs", NULL, test_access_proof_case},
     {"canonical", NULL, test_canonical_case},
     {"coverage", NULL, test_coverage_case},

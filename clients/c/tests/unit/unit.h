@@ -15,6 +15,7 @@ void test_proxy(void);
 void test_holders(void);
 void test_hosted(void);
 void test_tally(void);
+void test_crowd(void);
 
 /** Each case has a `text` and its `canonical` form. */
 void test_canonical_case(const struct json *vector);

@@ -111,6 +111,7 @@ describe.skipIf(missingClang !== '')(
       'holders',
       'hosted',
       'tally',
+      'crowd',
     ])('the C client passes its unit tests of %s', async (group) => {
       expect(await unit(group)).toBe('');
     });
