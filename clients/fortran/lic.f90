@@ -337,8 +337,8 @@ contains
     call pass_text(feature, c_feature, request%feature)
     if (present(version)) call pass_text(version, c_version, request%version)
     if (present(released_at)) call pass_text(released_at, c_released_at, request%released_at)
-    if (present(user)) call pass_text(user, c_user, request%user)
-    if (present(project)) call pass_text(project, c_project, request%project)
+    if (present(user)) call pass_name(user, c_user, request%user)
+    if (present(project)) call pass_name(project, c_project, request%project)
     if (present(label)) call pass_text(label, c_label, request%label)
     if (present(count)) request%count = int(count, c_int32_t)
     if (present(count_min)) request%count_min = int(count_min, c_int32_t)
@@ -599,6 +599,19 @@ contains
     storage = trim(text)//c_null_char
     address = c_loc(storage)
   end subroutine pass_text
+
+  !> A zero byte would cut the name down to another user's, so it becomes the empty name, which the library refuses.
+  subroutine pass_name(name, storage, address)
+    character(*), intent(in) :: name
+    character(kind=c_char, len=:), allocatable, target, intent(out) :: storage
+    type(c_ptr), intent(out) :: address
+
+    if (index(name, c_null_char) == 0) then
+      call pass_text(name, storage, address)
+    else
+      call pass_text('', storage, address)
+    end if
+  end subroutine pass_name
 
   subroutine describe(error, failure)
     type(lic_error), intent(inout) :: error

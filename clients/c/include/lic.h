@@ -152,7 +152,7 @@ typedef enum lic_post_fault {
  * Each call runs in a new thread of the library, and several may run at once. It should return soon after
  * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
  * A request runs only during a call or while a seat is held. The last of those cancels it, and waits up to 2 s. After
- * lic_health() or lic_connect(), the client itself makes such a call once a minute, until lic_close().
+ * lic_health() or lic_connect(), the client itself makes such a call at most once a minute, until lic_close().
  */
 typedef int32_t lic_post_function(void *context, lic_post *post);
 

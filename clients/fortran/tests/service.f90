@@ -19,6 +19,8 @@ program service
 
   call client%checkout('one', seat, error, user=' ')
   if (error%status /= lic_invalid .or. error%reason /= 'user') error stop 'a blank user was accepted'
+  call client%checkout('one', seat, error, user='bob'//achar(0)//'x')
+  if (error%reason /= 'user') error stop 'a user was cut short'
   call client%checkout('one', seat, error, label=repeat('l', 257))
   if (error%reason /= 'label') error stop 'a long label was accepted'
   call client%checkout('one', seat, error, user='bob', project='apollo', label='trace-1')

@@ -7,8 +7,8 @@
 
 enum {
   CHECK_EVERY_MS = 5000,
-  /** Only one of this many checks may ask the vendor's service. */
-  CHECKS_PER_REFRESH = 12,
+  ROUND_CHECKS_MIN = 12,
+  ROUND_CHECKS_MAX = 16 * ROUND_CHECKS_MIN,
 };
 
 static bool check_local_license(lic_client *client, const struct local_source *source, lic_error *error) {
@@ -75,8 +75,15 @@ static bool is_check_due(const lic_client *client) {
   return !client->is_closed && client->clock.now.monotonic_ms >= client->health.due_ms;
 }
 
+/** A service that has answered round after round, as for a sale that has ended, is asked less and less often. */
+static void begin_round(struct health *health, bool was_answered) {
+  health->checks_left = greater(was_answered ? health->answered_round_checks : 0, ROUND_CHECKS_MIN);
+  health->answered_round_checks = was_answered ? lesser(2 * health->checks_left, ROUND_CHECKS_MAX) : 0;
+}
+
 static void check(lic_client *client) {
-  enum order_purpose purpose = client->health.check_count++ % CHECKS_PER_REFRESH == 0 ? ORDER_CHECK : ORDER_QUIET_CHECK;
+  enum order_purpose purpose = client->health.checks_left == 0 ? ORDER_CHECK : ORDER_QUIET_CHECK;
+  uint64_t answer_count = client->poster.answer_count;
   lic_error error;
   client->health.due_ms = NEVER_MS;
   monitor_unlock(&client->monitor);
@@ -87,6 +94,8 @@ static void check(lic_client *client) {
     check_sources(client, &purpose, &error);
   }
   client_lock(client);
+  if (purpose == ORDER_CHECK) begin_round(&client->health, client->poster.answer_count != answer_count);
+  client->health.checks_left--;
   client->health.due_ms = client->clock.now.monotonic_ms + CHECK_EVERY_MS;
   waker_wake(client->waker);
 }

@@ -12,7 +12,10 @@ struct health {
   struct worker_thread worker;
   /** When the next check is due, monotonic. */
   int64_t due_ms;
-  uint64_t check_count;
+  /** Only the first check of each round may ask the vendor's service. This many are left of the present round. */
+  int64_t checks_left;
+  /** The length of the next round, if the service answers then. */
+  int64_t answered_round_checks;
   /** The last check has found a license without servers that a checkout could use. */
   bool has_local_license;
   /** Why it has found no usable source; LIC_OK if it has found one. */

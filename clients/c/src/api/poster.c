@@ -282,6 +282,11 @@ static bool post_with_repeats(lic_client *client, struct exchange *exchange, lic
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
   bool is_done = post_with_repeats(client, exchange, error);
   buffer_free(&exchange->body);
+  monitor_lock(&client->monitor);
+  if (is_done || (error->status != LIC_CANCELLED && !failure_is(error, "ACTIVATION_UNAVAILABLE"))) {
+    client->poster.answer_count++;
+  }
+  monitor_unlock(&client->monitor);
   return is_done;
 }
 

@@ -21,6 +21,8 @@ struct poster {
   struct posting *postings;
   /** How many calls of `post` have not returned. */
   size_t running_count;
+  /** How many exchanges the service has answered, if only with a refusal. */
+  uint64_t answer_count;
   /** When a request was last cancelled, monotonic. */
   int64_t cancelled_ms;
   /** The closing has passed, so the last call frees the context. */

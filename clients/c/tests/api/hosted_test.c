@@ -352,7 +352,23 @@ static void one_of_twelve_checks_of_the_health_posts_the_key(void) {
   set_key_variable("");
 }
 
+static void checks_of_the_health_post_a_refused_key_less_and_less_often(void) {
+  static const int minutes[] = {1, 2, 4, 8, 16, 16};
+  struct service service = {.refusal = "NEEDS_CLERK"};
+  set_key_variable("KEY");
+  lic_client *client = open_with(&service);
+  for (size_t i = 0; i < sizeof minutes / sizeof *minutes; i++) {
+    for (int check = 0; check < 12 * minutes[i]; check++) {
+      CHECK(health_after_check(client, NULL) == LIC_HEALTH_UNAVAILABLE);
+      CHECK(atomic_get(&service.requests) == (int64_t)i + 1);
+    }
+  }
+  lic_close(client);
+  set_key_variable("");
+}
+
 void test_hosted(void) {
+  checks_of_the_health_post_a_refused_key_less_and_less_often();
   one_of_twelve_checks_of_the_health_posts_the_key();
   a_borrow_passes_servers_that_lack_its_feature();
   asks_again_for_a_sale_that_is_being_moved();

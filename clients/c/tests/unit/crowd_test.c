@@ -52,6 +52,7 @@ static struct crowd *crowd_new(void) {
   struct license *license = calloc(1, sizeof *license);
   CHECK(crowd != NULL && license != NULL && json_parse(&license->files, files, strlen(files), JSON_LICENSE));
   CHECK(entitlements_read(&license->entitlements, &license->files));
+  text_copy(license->hash, sizeof license->hash, "hash");
   lic_client *client = &crowd->client;
   client->trust.licenses = license;
   client->timeout_ms = LEASE_MS;
@@ -97,8 +98,8 @@ static void grant(struct crowd *crowd, const struct call *call) {
   int seq = (int)call->checkout_seq;
   if (call->stage == STAGE_IN_FLIGHT) text_format(id, sizeof id, "'id':%d,", (int)call->request.sent.number);
   text_format(message, sizeof message,
-              "{'t':'granted',%s'seq':%d,'epoch':1,'grant':"
-              "{'id':'g%d','feature':'solve','version':'1','count':1,'leaseMs':%d,'checkoutSeq':%d}}",
+              "{'t':'granted',%s'seq':%d,'epoch':1,'licenseHash':'hash','grant':"
+              "{'id':'g%d','feature':'solve','version':'1','count':1,'leaseMs':%d,'state':'active','checkoutSeq':%d}}",
               id, seq, seq, LEASE_MS, seq);
   say(crowd, message);
   step(crowd);
@@ -125,12 +126,12 @@ static lic_seat *take(struct crowd *crowd) {
 static struct call *queue(struct crowd *crowd, int64_t wait_ms) {
   struct call *call = ask(crowd, wait_ms);
   char message[SENTENCE_SIZE];
-  text_format(message, sizeof message, "{'t':'queued','id':%d,'epoch':1,'place':{'position':1}}",
-              (int)call->request.sent.number);
+  text_format(message, sizeof message, "{'t':'queued','id':%d,'epoch':1,'place':{'checkoutSeq':%d,'position':1}}",
+              (int)call->request.sent.number, (int)call->checkout_seq);
   say(crowd, message);
   step(crowd);
   // The first heartbeat asks for the lease of the queue.
-  text_format(message, sizeof message, "{'t':'heartbeatAnswer','number':%d,'leaseMs':%d}",
+  text_format(message, sizeof message, "{'t':'heartbeatAnswer','number':%d,'leaseMs':%d,'ending':[]}",
               (int)crowd->engine->session.heartbeat.number, LEASE_MS);
   say(crowd, message);
   return call;
@@ -179,10 +180,11 @@ static void resumes_seats_that_rest(void) {
   char message[SENTENCE_SIZE];
   session_unbind(&crowd->engine->session);
   step(crowd);
-  text_format(message, sizeof message,
-              "{'t':'resumed','id':%d,'epoch':2,'grants':"
-              "[{'id':'g1','feature':'solve','version':'1','count':1,'leaseMs':30000}]}",
-              (int)crowd->engine->session.resume.number);
+  text_format(
+      message, sizeof message,
+      "{'t':'resumed','id':%d,'epoch':2,'licenseHash':'hash','queue':[],'ended':[],'grants':"
+      "[{'id':'g1','feature':'solve','version':'1','count':1,'leaseMs':30000,'state':'active','checkoutSeq':1}]}",
+      (int)crowd->engine->session.resume.number);
   say(crowd, message);
   step(crowd);
   CHECK(atomic_get(&kept->until_monotonic_ms) == crowd->client.clock.now.monotonic_ms + 30000);
