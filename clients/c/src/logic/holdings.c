@@ -271,7 +271,7 @@ void holdings_rest(struct holdings *holdings) {
   for (struct holding *holding = first, *next = NULL; holding != NULL; holding = next) {
     next = holding->next_awake;
     holding->is_awake = false;
-    if (is_held(holding) && holding->bound_lease != NULL) {
+    if (is_held(holding) && holding->bound_lease != NULL && term_lasts(holding_term(holding), holdings->clock->now)) {
       holdings->resting_lease_ms = lesser(holdings->resting_lease_ms, holding->lease_ms);
     } else if (holding->is_live) {
       wake(holding);

@@ -3,6 +3,9 @@
 
 enum { THREADS = 8, ROUNDS = 4, CLIENTS = 4, HANDSHAKES = 12 };
 
+/** Enough for brief steps. */
+enum { WAITERS = 200 };
+
 struct worker {
   struct thread thread;
   lic_client *client;
@@ -60,17 +63,23 @@ static void cancelling_and_closing_end_a_wait(void) {
   struct signal queued;
   signal_init(&queued);
   lic_client *client = open_client(NULL);
-  struct worker workers[2] = {{.client = client, .signal = &queued, .canceller = lic_canceller_new(client)},
-                              {.client = client, .signal = &queued}};
-  for (size_t i = 0; i < 2; i++) CHECK(thread_start(&workers[i].thread, wait_in_queue, &workers[i]));
-  signal_await(&queued, 2);
+  struct worker *workers = calloc(WAITERS, sizeof *workers);
+  CHECK(workers != NULL);
+  workers[0].canceller = lic_canceller_new(client);
+  for (size_t i = 0; i < WAITERS; i++) {
+    workers[i].client = client;
+    workers[i].signal = &queued;
+    CHECK(thread_start(&workers[i].thread, wait_in_queue, &workers[i]));
+  }
+  signal_await(&queued, WAITERS);
   lic_cancel(workers[0].canceller);
   thread_join(&workers[0].thread);
   lic_close(client);
-  thread_join(&workers[1].thread);
+  for (size_t i = 1; i < WAITERS; i++) thread_join(&workers[i].thread);
   CHECK(failure_is(&workers[0].error, "CANCELLED") && failure_is(&workers[1].error, "CLOSED"));
   lic_cancel(workers[0].canceller);
   lic_canceller_free(workers[0].canceller);
+  free(workers);
 }
 
 static void check_in_when_ended(void *argument, lic_seat *seat, lic_state state) {

@@ -171,6 +171,8 @@ static void ends_and_loses_seats_on_time(void) {
   CHECK(atomic_get(&other->state) == LIC_HOLDING && !holdings_are_lost(&crowd->engine->holdings));
   pass(crowd, 1);
   CHECK(atomic_get(&other->state) == LIC_LOST && other->owes_loss && crowd->engine->lost_since_ms == until_ms);
+  // Lost seats don't rest, so the step after an answer shows them as held again.
+  CHECK(other->holding->is_awake);
   crowd_free(crowd);
 }
 
