@@ -218,7 +218,8 @@ export const importOrder = {
   ],
   'apps/server/src/cli': [
     'hosting',
-    ['admin', 'licenses', 'office', 'servers', 'status'],
+    ['admin', 'licenses', 'office', 'servers'],
+    'status',
     ['seats', 'reports', 'console'],
     'definitions',
   ],

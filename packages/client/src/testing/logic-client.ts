@@ -243,6 +243,9 @@ export class LogicClient {
       case 'keepAlive':
         this.isKeptAlive = output.on;
         break;
+      case 'leaderFound':
+      case 'leaderLost':
+        break;
     }
   }
 
