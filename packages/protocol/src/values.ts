@@ -292,6 +292,8 @@ export const statusReportSchema = z.object({
       inUse: z.int(),
       free: z.int().nullable(),
       queued: z.int(),
+      /** Checkouts that wait for a `max` rule of the policy. They are not part of `queued`. */
+      atLimit: z.int().optional(),
       /** Set while `open` of the report is false, if this feature's own wait is over. */
       open: z.boolean().optional(),
       /** Seats in `inUse` that are borrowed. */

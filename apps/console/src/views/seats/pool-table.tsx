@@ -48,6 +48,14 @@ export function PoolTable({ pools, filter, limit }: PoolTableProps) {
     },
     { title: 'Waiting', kind: 'number', sortBy: ({ queued }) => queued, cell: ({ queued }) => countCell(queued) },
     {
+      title: 'At limit',
+      hint: 'Checkouts that wait for a limit of the policy',
+      kind: 'number',
+      isNeededBy: ({ atLimit }) => atLimit !== undefined,
+      sortBy: ({ atLimit = 0 }) => atLimit,
+      cell: ({ atLimit = 0 }) => countCell(atLimit),
+    },
+    {
       title: 'Borrowed',
       kind: 'number',
       sortBy: ({ borrowed = 0 }) => borrowed,

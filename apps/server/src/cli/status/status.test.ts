@@ -108,6 +108,11 @@ it('shows reserved seats apart from those that anybody can get', () => {
   expect(shownWith('***')).not.toContain('reserved for');
 });
 
+it('shows the checkouts that wait for a limit', () => {
+  const pool = { feature: 'cad', version: '1', count: 5, inUse: 2, free: 3, queued: 0, atLimit: 4 };
+  expect(shownFor([{}], { pools: [pool] })).toMatch(/WAITING.*\ncad +1 +5 +2 +3 +0 \(\+4 at limit\) /);
+});
+
 it('does not show the seats of named users as free', () => {
   const named = { seats: 23, changesLeft: 1, until: '2030-01-02T03:04:00.000Z' };
   const pool = { feature: 'vault', version: '1', count: 25, inUse: 10, free: 15, queued: 0, named };

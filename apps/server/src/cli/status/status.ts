@@ -166,7 +166,7 @@ type KeptColumns = readonly (typeof keptColumns)[number][];
 
 /** `FREE` is what anybody can get, so unlike the report's `free` it leaves out reserved and named seats. */
 function poolRow(pool: StatusReport['pools'][number], report: StatusReport, kept: KeptColumns): readonly string[] {
-  const { feature, version, count, named, overdrawn, inUse, free, reserved = 0, queued, resetsAt } = pool;
+  const { feature, version, count, named, overdrawn, inUse, free, reserved = 0, queued, atLimit, resetsAt } = pool;
   const until = resetsAt === undefined ? '' : ` until ${momentText(resetsAt)}`;
   const unassigned = named === undefined || count === 'uncounted' ? Number.POSITIVE_INFINITY : count - named.seats;
   const left = free === null ? '-' : `${Math.max(0, Math.min(free - reserved, unassigned))}${until}`;
@@ -177,7 +177,7 @@ function poolRow(pool: StatusReport['pools'][number], report: StatusReport, kept
     overdrawn === undefined ? String(inUse) : `${inUse} (overdraft)`,
     ...kept.map((column) => String(pool[column] ?? 0)),
     hasExpired(pool, report) ? '0' : left,
-    String(queued),
+    atLimit === undefined ? String(queued) : `${queued} (+${atLimit} at limit)`,
     untilText(pool, report),
   ];
 }

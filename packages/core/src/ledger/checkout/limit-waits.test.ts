@@ -174,6 +174,18 @@ describe('a checkout that waits for a limit', () => {
     expect(queue()).toEqual(['bob 1 waiting']);
   });
 
+  it('counts in its pool, apart from the queue', () => {
+    const { fixture, ask, hold, setRules } = siteWith([eachUser(1)]);
+    const checkIn = hold('ann');
+    for (const user of ['ann', 'ann', 'ann']) ask(user, wait);
+    const counts = () => fixture.ledger.pools().flatMap(({ queued, atLimit }) => [queued, atLimit]);
+    expect(counts()).toEqual([0, 3]);
+    checkIn();
+    expect(counts()).toEqual([1, 2]);
+    setRules([]);
+    expect(counts()).toEqual([3, undefined]);
+  });
+
   it('follows a new policy', () => {
     const { ask, hold, queue, setRules } = siteWith([eachUser(2)]);
     hold('ann', { count: 2 });

@@ -20,7 +20,7 @@ import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewQueuedCheckout } from '../state/record-views.ts';
 import { type Feature, isAdmitted, type QueuedCheckout, type Session } from '../state/records.ts';
-import { awaitLimits } from './awaited-limits.ts';
+import { awaitLimits, forgetLimits } from './awaited-limits.ts';
 import { awaitPools } from './awaited-pools.ts';
 
 /** Inserts a checkout into its feature's queue. For a booking, `featuresToBook` names all its features. */
@@ -172,9 +172,8 @@ function waitOutside(state: LedgerState, entry: QueuedCheckout): void {
 
 function quitOutside(state: LedgerState, entry: QueuedCheckout): void {
   unfileEntry(state, entry);
-  state.limitWaiters.delete(entry);
+  forgetLimits(state, entry);
   state.limitDraws.delete(entry);
-  state.limitShares.delete(entry);
   state.limitPlaces.count(entry, -1);
 }
 

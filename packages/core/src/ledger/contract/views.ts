@@ -166,6 +166,8 @@ export interface PoolView extends PoolOrigin {
    * Queued checkouts that this pool could serve. A checkout that fits several versions counts in each of their pools.
    */
   readonly queued: number;
+  /** The same for checkouts that wait for a `max` rule. Absent if there are none. */
+  readonly atLimit?: number;
   /** License time at which the feature expires, or null. */
   readonly expiresAtMs: number | null;
   /** License time at which the grace period is over; absent if there is none. */

@@ -17,6 +17,7 @@ export function viewPool(state: LedgerState, pool: Pool, timeMs: number): PoolVi
     free: isCounted ? Math.max(0, freeSeats(pool)) : null,
     queued: pool.waiting,
     expiresAtMs: pool.expiresAtMs === Number.POSITIVE_INFINITY ? null : pool.expiresAtMs,
+    ...(pool.atLimit > 0 ? { atLimit: pool.atLimit } : {}),
     ...(pool.borrowed > 0 ? { borrowed: pool.borrowed } : {}),
     ...(pool.booked > 0 ? { booked: pool.booked } : {}),
     ...(pool.overdraft > 0 ? { overdraft: pool.overdraft } : {}),

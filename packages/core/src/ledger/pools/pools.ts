@@ -76,6 +76,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     covered: nothingCovered,
     isOfTokens: false,
     waiting: 0,
+    atLimit: 0,
     awaitedBy: new PoolWaiters(),
     jointWaiting: new Map(),
   };

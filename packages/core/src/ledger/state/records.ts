@@ -135,6 +135,8 @@ export interface Pool extends RecordBase {
   isOfTokens: boolean;
   /** The number of queued checkouts that the pool could serve. */
   waiting: number;
+  /** The number of checkouts that the pool could serve once their limits allow it. */
+  atLimit: number;
   /** The `waiting` checkouts of one feature that later requests must not overtake in this pool. */
   readonly awaitedBy: PoolWaiters<QueuedCheckout>;
   /** The `waiting` parts of bookings of several features that keep seats of this pool, each with their number. */
