@@ -31,7 +31,7 @@ public final class Link implements Connection.Listener {
 
   /**
    * Messages pile up only while a license is fetched. A reload that adds seats may serve all queued
-   * checkouts meanwhile, and a client may have 100,000.
+   * checkouts meanwhile, and a client may have 40,000.
    */
   private static final int INBOX_MAX = 128 * 1024;
 
