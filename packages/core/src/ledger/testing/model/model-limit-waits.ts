@@ -21,6 +21,11 @@ export class ModelLimitWaits extends ModelSources {
     return this.entries().filter((one) => one === entry || (entry.joint !== undefined && one.joint === entry.joint));
   }
 
+  /** How many checkouts that the pool could serve wait for a limit. */
+  atLimit(pool: string): number {
+    return this.outside.filter((entry) => this.admitted(entry).some(({ key }) => key === pool)).length;
+  }
+
   /** The limits that would count these requests in the queue, the lowest first. */
   protected limitsOf(parts: readonly Ask[]): readonly ModelLimit[] {
     const uses = parts.flatMap((part) =>

@@ -21,12 +21,15 @@ export function viewsOfModel(model: ReferenceModel) {
     queues: featuresOf(model).map((name) => model.entriesFor(name).map(({ key }) => key)),
     sessions: [...model.clients.keys()].sort(),
     inUse: poolsOf(model.features).map((pool) => (isMetered(pool) ? model.usedOf(pool) : model.inUse(pool.key))),
+    atLimit: poolsOf(model.features).map(({ key }) => model.atLimit(key)),
     reserved: reservedFeatures(model).map((name) => sum(model.sharesOfOthers(name).map(({ seats }) => seats))),
     signIns: model.administrators.signInsAt(model.timeMs).map(({ key, role }) => `${key} ${role}`),
+    roleSinceMs: expiringRoles(model).map(({ sinceMs }) => sinceMs),
     acknowledged: [...model.administrators.acknowledged],
     personalKeys: model.issued.map((one) => {
       const { name, key, isJob, isService, untilMs } = one;
-      return { name, key, isJob, ...(isService && { isService }), untilMs, standing: model.standingOf(one) };
+      const sinceMs = untilMs === undefined ? undefined : one.sinceMs;
+      return { name, key, isJob, ...(isService && { isService }), untilMs, sinceMs, standing: model.standingOf(one) };
     }),
     requiresKeys: model.requiresKeys,
   };
@@ -44,12 +47,18 @@ export function viewsOfLedger(ledger: Ledger, model: ReferenceModel, { keyOf: ke
     ),
     sessions: [...ledger.sessionIds()].sort(),
     inUse: poolsOf(model.features).map(({ key }) => pools.get(key)?.inUse),
+    atLimit: poolsOf(model.features).map(({ key }) => pools.get(key)?.atLimit ?? 0),
     reserved: reservedFeatures(model).map((name) => ledger.explainPolicy(name, nobody).keptForOthers),
     signIns: ledger.signIns?.().map(({ key, role }) => `${key} ${role}`),
+    roleSinceMs: expiringRoles(model).map(({ key }) => ledger.roleSinceMs?.(key)),
     acknowledged: ledger.acknowledgements().map(({ id }) => id),
     personalKeys: model.issued.map(({ key }) => ledger.personalKeyBy?.(key)),
     requiresKeys: ledger.requiresPersonalKeys?.(),
   };
+}
+
+function expiringRoles({ administrators }: ReferenceModel): readonly { key: string; sinceMs: number }[] {
+  return administrators.roles().filter(({ untilMs }) => untilMs !== undefined);
 }
 
 function reservedFeatures({ policy }: ReferenceModel): readonly string[] {
