@@ -85,7 +85,30 @@ function visitsBesideWaiters(waiters: number): readonly number[] {
   ]);
 }
 
+/** Each of `users` is at their limit and waits under the key of a share. Its last member then has as many waiters. */
+function visitsBesideSharers(users: number): readonly number[] {
+  const state = new LedgerState();
+  applyCommand(state, initializeCommand([{ name: 'compare', count: 1000, sharedBy: ['key'], sharersMax: 2 }]));
+  const rules = [{ line: 1, feature: 'compare', kind: 'max', by: 'user', name: '*', count: 1 }] as const;
+  applyCommand(state, { kind: 'policy', at, text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules } });
+  const sharing = (name: string, seq: number) => ({ ...checkout(name, seq), shareKey: 'job', waitMs: 60_000 });
+  applyCommand(state, sharing('array', 1));
+  for (let user = 0; user < users; user++) {
+    applyCommand(state, checkout(`user${user}`, 1));
+    applyCommand(state, sharing(`user${user}`, 2));
+  }
+  for (let seq = 2; seq <= users; seq++) applyCommand(state, sharing('array', seq));
+  const grant = `g${state.grants.first()!.serial}`;
+  const visits = countVisits(state, [{ kind: 'checkin', ...request('array', users + 1), grant }]);
+  expect(state.limitWaiters.size).toBe(2 * users - 3);
+  return visits;
+}
+
 describe('the work of a command', () => {
+  it('does not grow with the waiters that a limit keeps from a shared seat', () => {
+    expect(visitsBesideSharers(50)).toEqual(visitsBesideSharers(5));
+  });
+
   it('does not grow with the number of checkouts that wait for a limit', { tags: 'slow' }, () => {
     expect(visitsBesideWaiters(1000)).toEqual(visitsBesideWaiters(10));
   });

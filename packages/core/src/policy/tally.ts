@@ -11,7 +11,8 @@ interface SharedUse {
  */
 export class Tally {
   readonly #shards: Map<string, number>[] = [];
-  readonly #shared = new Map<string, SharedUse>();
+  /** By subject and share. */
+  readonly #shared = new Map<string, Map<number, SharedUse>>();
   /** The count of the subject '': all subjects of the rule together. */
   #all = 0;
 
@@ -28,15 +29,20 @@ export class Tally {
    */
   more(subject: string, count: number, share: number | undefined): number {
     if (share === undefined) return count;
-    return Math.max(0, count - largest(this.#shared.get(`${share} ${subject}`)));
+    return Math.max(0, count - largest(this.#shared.get(subject)?.get(share)));
+  }
+
+  /** The shares that the subject uses. */
+  sharesOf(subject: string): Iterable<number> {
+    return this.#shared.get(subject)?.keys() ?? [];
   }
 
   add(subject: string, count: number, share: number | undefined): void {
     this.#change(subject, this.more(subject, count, share));
     if (share === undefined) return;
-    const key = `${share} ${subject}`;
-    const use = this.#shared.get(key);
-    if (use === undefined) this.#shared.set(key, { counts: [count] });
+    const uses = this.#shared.get(subject) ?? new Map<number, SharedUse>();
+    const use = uses.get(share);
+    if (use === undefined) this.#shared.set(subject, uses.set(share, { counts: [count] }));
     else use.counts.push(count);
   }
 
@@ -45,11 +51,12 @@ export class Tally {
       this.#change(subject, -count);
       return;
     }
-    const key = `${share} ${subject}`;
-    const use = this.#shared.get(key)!;
+    const uses = this.#shared.get(subject)!;
+    const use = uses.get(share)!;
     const before = largest(use);
     use.counts.splice(use.counts.indexOf(count), 1);
-    if (use.counts.length === 0) this.#shared.delete(key);
+    if (use.counts.length === 0) uses.delete(share);
+    if (uses.size === 0) this.#shared.delete(subject);
     this.#change(subject, largest(use) - before);
   }
 

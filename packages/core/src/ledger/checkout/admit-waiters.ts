@@ -1,20 +1,19 @@
 import { activeBookings } from '../bookings/booking-keys.ts';
 import { allowedDraw } from '../bookings/draws.ts';
 import { partsOf } from '../bookings/joint-bookings.ts';
-import { evaluatePolicy, openSourcesFor } from '../policy/access.ts';
+import { openSourcesFor } from '../policy/access.ts';
 import { type Demand, demandsOf, roomAfter } from '../policy/limit-demands.ts';
-import { exceededAt } from '../policy/max-rules.ts';
 import { isAllClosed } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { standingAt } from '../state/limit-waiters.ts';
 import type { QueuedCheckout } from '../state/records.ts';
-import { sharerOf } from './awaited-limits.ts';
 import { admitToQueue } from './queue.ts';
-import { firstOffered } from './seat-search.ts';
 import { serveEntry, serveOffers } from './serve-queue.ts';
+import { shareWithWaiter } from './share-with-waiters.ts';
 
 /** Ends a command: serves the entries that need no free seat, and admits those that their limits allow. */
 export function serveAndAdmit(state: LedgerState): void {
+  if (state.isRescanDue) state.limitShares.noteOpening();
   do serveOffers(state);
   while (drawForWaiter(state) || shareWithWaiter(state) || admitWaiters(state));
 }
@@ -80,29 +79,6 @@ function drawForWaiter(state: LedgerState): boolean {
     const claim = { ...waiter, feature: waiter.feature.name };
     const part = allowedDraw(state, waiter.booking!, openSourcesFor(state, waiter), claim);
     if (part === undefined) continue;
-    admitToQueue(state, waiter, part.count);
-    serveEntry(state, waiter, part);
-    return true;
-  }
-  return false;
-}
-
-/**
- * Serves the first waiter that can share a seat which a queue entry has just got. A limit that counts the share needs
- * no room for it. Returns whether there was one.
- */
-function shareWithWaiter(state: LedgerState): boolean {
-  const { limitShares } = state;
-  for (const sharer of limitShares.served) {
-    limitShares.served.delete(sharer);
-    const waiter = limitShares.firstOf(sharer);
-    if (waiter === undefined) continue;
-    state.visits++;
-    const sources = openSourcesFor(state, waiter).filter(({ pool }) => sharerOf(pool, waiter) === sharer);
-    const part = firstOffered(sources, waiter);
-    if (part === undefined) continue;
-    const claim = { ...waiter, feature: waiter.feature.name, count: part.count };
-    if (exceededAt(state, evaluatePolicy(state, claim.feature, claim), part.source, claim) !== undefined) continue;
     admitToQueue(state, waiter, part.count);
     serveEntry(state, waiter, part);
     return true;

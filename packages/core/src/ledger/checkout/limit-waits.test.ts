@@ -174,6 +174,37 @@ describe('a checkout that waits for a limit', () => {
     expect(queue()).toEqual(['bob 1 waiting']);
   });
 
+  it('shares a seat past an earlier waiter that its own limit stops', () => {
+    const { ask, hold, queue, served } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'] }]);
+    const checkIn = hold('ann', { shareKey: 'first' });
+    hold('bob', { shareKey: 'second' });
+    for (const user of ['bob', 'ann', 'ann']) ask(user, { ...wait, shareKey: 'a' });
+    checkIn();
+    served();
+    expect(queue()).toEqual(['bob 1 waiting']);
+  });
+
+  it('takes a place that becomes free in a share', () => {
+    const { ask, hold, queue } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('bob', { shareKey: 'second' });
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { shareKey: 'a' });
+    for (const user of ['bob', 'ann', 'ann']) ask(user, { ...wait, shareKey: 'a' });
+    checkIn();
+    expect(queue()).toEqual(['bob 1 waiting', 'ann 1 waiting']);
+  });
+
+  it("shares its group's seat once its other limit has room", () => {
+    const ofProject: TestRule = { feature: 'cad', kind: 'max', by: 'project', name: 'p', count: 1 };
+    const { ask, hold, queue } = siteWith([team(1), ofProject], [{ ...cad, sharedBy: ['key'] }]);
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { shareKey: 'b', project: 'p' });
+    ask('bob', { ...wait, shareKey: 'a', project: 'p' });
+    expect(queue()).toEqual(['bob 1 waiting']);
+    checkIn();
+    expect(queue()).toEqual([]);
+  });
+
   it('counts in its pool, apart from the queue', () => {
     const { fixture, ask, hold, setRules } = siteWith([eachUser(1)]);
     const checkIn = hold('ann');

@@ -13,7 +13,6 @@ import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewGrant } from '../state/record-views.ts';
 import { compareQueued, type Grant, type Holder, type QueuedCheckout, type Source } from '../state/records.ts';
-import { sharerOf } from './awaited-limits.ts';
 import { takeGrant } from './grants.ts';
 import { dropQueuedCheckout } from './queue.ts';
 import { firstOffered, firstWithOffer, firstWithPart, firstWithSeats } from './seat-search.ts';
@@ -130,8 +129,6 @@ function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
 export function serveEntry(state: LedgerState, entry: QueuedCheckout, part: Part): Grant {
   const { session, holder, display, shareKey, address, checkoutSeq, booking, isBooking } = entry;
   dropQueuedCheckout(state, entry);
-  const sharer = state.limitWaiters.size === 0 ? undefined : sharerOf(part.source.pool, entry);
-  if (sharer !== undefined) state.limitShares.served.add(sharer);
   assignSeatOnFirstUse(state, part.source.pool, identityOf(entry).user);
   const who = { session, holder, display, shareKey, address, booking, isBooking };
   return takeGrant(state, { ...part, ...who, checkoutSeq, fromQueue: true, place: entryId(entry.serial) });

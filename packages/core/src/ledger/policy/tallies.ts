@@ -1,4 +1,4 @@
-import type { PolicyIndex } from '../../policy/policy-index.ts';
+import type { Counted, PolicyIndex } from '../../policy/policy-index.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type Grant, type QueuedCheckout, seatsAsked } from '../state/records.ts';
 import { askerOf, evaluatePolicy, type Requester, sourcesFor } from './access.ts';
@@ -18,14 +18,22 @@ export function* countedGrants({ policy, pools }: Pick<LedgerState, 'policy' | '
 export function countGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state.policy, grant, 'add');
   changeTallies(state.nextPolicy?.index, grant, 'add');
+  if (grant.share === undefined || state.limitWaiters.size === 0) return;
+  const limits = limitsOf(state, grant).flatMap((limit) => state.limitWaiters.keyOf(limit) ?? []);
+  state.limitShares.noteChange(grant.pool, grant.share.key, limits);
 }
 
 export function uncountGrant(state: LedgerState, grant: Taken): void {
   changeTallies(state.policy, grant, 'remove');
   changeTallies(state.nextPolicy?.index, grant, 'remove');
-  for (const name of [grant.pool.featureName, grant.covered?.feature])
-    if (name !== undefined && state.limitWaiters.size > 0)
-      for (const limit of evaluatePolicy(state, name, grant)?.max ?? []) state.limitWaiters.noteRoom(limit);
+  if (state.limitWaiters.size === 0) return;
+  for (const limit of limitsOf(state, grant)) state.limitWaiters.noteRoom(limit);
+  if (grant.share !== undefined) state.limitShares.noteChange(grant.pool, grant.share.key);
+}
+
+function limitsOf(state: LedgerState, grant: Taken): readonly Counted[] {
+  const names = [grant.pool.featureName, grant.covered?.feature].filter((name) => name !== undefined);
+  return names.flatMap((name) => evaluatePolicy(state, name, grant)?.max ?? []);
 }
 
 /**

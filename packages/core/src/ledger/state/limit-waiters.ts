@@ -25,6 +25,8 @@ export class LimitWaiters {
   /** The waiters that may be able to move on. Examining one needlessly has no effect. */
   readonly #due = new Set<QueuedCheckout>();
   #dueInOrder = byArrival();
+  /** The keys of the limits that count fewer seats than before, or that a waiter has left. */
+  readonly #eased = new Set<string>();
 
   get size(): number {
     return this.#laneOf.size;
@@ -33,7 +35,7 @@ export class LimitWaiters {
   /** Adds a waiter, which must be the newest. */
   add(waiter: QueuedCheckout, limits: readonly Counted[]): void {
     for (const { counted } of limits) if (!this.#ruleIds.has(counted)) this.#ruleIds.set(counted, this.#ruleIds.size);
-    const keys = limits.map((limit) => this.#keyOf(limit)!);
+    const keys = limits.map((limit) => this.keyOf(limit)!);
     const key = JSON.stringify(keys.toSorted());
     const lane = this.#lanes.get(key) ?? { key, limits: new Map(), waiters: byArrival() };
     this.#lanes.set(key, lane);
@@ -58,7 +60,8 @@ export class LimitWaiters {
   }
 
   clear(): void {
-    for (const index of [this.#ruleIds, this.#lanes, this.#laneOf, this.#standing, this.#due]) index.clear();
+    for (const index of [this.#ruleIds, this.#lanes, this.#laneOf, this.#standing, this.#due, this.#eased])
+      index.clear();
     this.#dueInOrder = byArrival();
   }
 
@@ -71,13 +74,24 @@ export class LimitWaiters {
 
   /** The earliest waiter that stands at the limit. */
   firstAt(limit: Counted): QueuedCheckout | undefined {
-    const key = this.#keyOf(limit);
+    const key = this.keyOf(limit);
     return key === undefined ? undefined : this.#standing.get(key)?.first();
   }
 
   /** Must be called when a limit counts fewer seats. */
   noteRoom(limit: Counted): void {
-    this.#noteDue(this.firstAt(limit));
+    const key = this.keyOf(limit);
+    if (key === undefined) return;
+    this.#eased.add(key);
+    this.#noteDue(this.#standing.get(key)?.first());
+  }
+
+  /** The keys of the limits that may have gained room since the last call, and at which no waiter stands. */
+  takeEased(): readonly string[] {
+    if (this.#eased.size === 0) return [];
+    const keys = [...this.#eased].filter((key) => !this.#standing.has(key));
+    this.#eased.clear();
+    return keys;
   }
 
   /** Removes and returns the earliest waiter that has to be examined. */
@@ -87,7 +101,8 @@ export class LimitWaiters {
     return waiter;
   }
 
-  #keyOf({ counted, subject }: Counted): string | undefined {
+  /** Undefined if the limit's rule has never applied to a waiter. */
+  keyOf({ counted, subject }: Counted): string | undefined {
     const id = this.#ruleIds.get(counted);
     return id === undefined ? undefined : `${id} ${subject}`;
   }
@@ -109,6 +124,7 @@ export class LimitWaiters {
     const key = this.#placeOf(waiter);
     const standing = this.#standing.get(key)!;
     standing.delete(waiter);
+    this.#eased.add(key);
     this.#forgetDue(waiter);
     if (standing.length === 0) this.#standing.delete(key);
     this.#noteDue(standing.first());

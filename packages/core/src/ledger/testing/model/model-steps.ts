@@ -213,6 +213,17 @@ export const limitStepArbitrary = fc
   )
   .map((step): Step => (step.pick % 5 === 0 ? step : { ...step, version: undefined, waitMs: 60_000, isProper: true }));
 
+const sharedFeature = fc.constantFrom('h', 'h', 'e');
+/** Many checkouts that wait for `max` rules could share seats. */
+export const limitShareStepArbitrary = fc
+  .oneof(
+    { weight: 20, arbitrary: stepLike(sharedFeature, { ...usual, kind: contending }) },
+    { weight: 2, arbitrary: stepOf(sharedFeature) },
+    { weight: 1, arbitrary: stepsOfKind('snapshot' as const, 'cancel' as const) },
+    { weight: 1, arbitrary: stepLike(sharedFeature, { ...drawnPolicy, policy: tightPolicyArbitrary }) },
+  )
+  .map((step): Step => ({ ...step, version: undefined, more: [], booking: undefined, waitMs: 60_000, isProper: true }));
+
 /** Steps of all kinds, among many steps and resets of license time. */
 export const timeStepArbitrary = fc.oneof(
   { weight: 3, arbitrary: stepArbitrary },

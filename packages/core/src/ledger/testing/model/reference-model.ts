@@ -13,12 +13,11 @@ import {
   ledgerVersions,
 } from '../../contract/ledger-versions.ts';
 import { planReset } from '../../terms/reset-plan.ts';
-import type { Part } from './model-grants.ts';
 import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
 import { ModelSpellings } from './model-spellings.ts';
-import { ahead, holdOf, inForce, leaseOf, longerOf, type ModelFeature, poolsOf } from './model-terms.ts';
+import { ahead, holdOf, inForce, isNamed, leaseOf, longerOf, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
   readonly id: string;
@@ -35,9 +34,6 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelSpellings {
-  /** The sharers that have got a seat from the queue in this command. */
-  readonly #served = new Set<string>();
-
   constructor(command: InitializeCommand) {
     super(featuresOf(command), command);
     this.ledgerVersion = command.ledgerVersion;
@@ -55,34 +51,21 @@ export class ReferenceModel extends ModelSpellings {
     this.trim();
     const mayServe = (this.isOpen || this.wait !== null) && !this.isYielding;
     do if (mayServe) this.#serveOffers();
-    while ((mayServe && this.#drawForWaiter()) || this.#shareWithWaiter() || this.admitWaiters());
+    while ((mayServe && (this.#drawForWaiter() || this.#shareWithWaiter())) || this.admitWaiters());
     return reply;
   }
 
-  protected override serve(entry: Waiting, part: Part): ModelGrant {
-    const sharer = this.#sharerOf(part.pool, entry);
-    if (sharer !== undefined) this.#served.add(sharer);
-    return super.serve(entry, part);
-  }
-
-  #sharerOf(pool: Part['pool'], entry: Waiting): string | undefined {
-    const holder = this.holder(pool, entry);
-    return holder?.isShared === true ? `${pool.key} ${holder.terms}` : undefined;
-  }
-
-  /** The first checkout that waits for a limit may share a seat that a queue entry has just got. */
+  /** The earliest checkout that waits for a limit, and can join a share without exceeding any, does so. */
   #shareWithWaiter(): boolean {
-    for (const sharer of this.#served) {
-      this.#served.delete(sharer);
-      const sharesIn = (entry: Waiting) => (pool: Part['pool']) => this.#sharerOf(pool, entry) === sharer;
-      const entry = this.outside.find((one) => this.admitted(one).some(sharesIn(one)));
-      if (entry === undefined) continue;
-      const part = this.firstOffered(this.open(entry).filter(sharesIn(entry)), entry);
-      if (part === undefined || this.exceeded(part.pool, { ...entry, count: part.count }) !== undefined) continue;
-      this.outside = this.outside.filter((one) => one !== entry);
-      this.serve(entry, part);
-      return true;
-    }
+    for (const entry of this.outside)
+      for (const pool of this.open(entry).filter((one) => !isNamed(one))) {
+        const share = this.openShare(pool, entry);
+        const count = share === null ? 0 : Math.min(entry.count, Math.floor(this.shareSeats(share) / pool.price));
+        if (count < (entry.countMin ?? entry.count) || this.exceeded(pool, { ...entry, count }) !== undefined) continue;
+        this.outside = this.outside.filter((one) => one !== entry);
+        this.serve(entry, { pool, count });
+        return true;
+      }
     return false;
   }
 
