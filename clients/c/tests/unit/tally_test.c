@@ -32,7 +32,7 @@ static void counts_many_users(void) {
   // The pool of a later license replaces theirs.
   use.version = "2";
   struct tallied again = tally_with(&tally, &use);
-  CHECK(2 * again.seats == USERS && again.added == 0 && again.sharers == 2);
+  CHECK(2 * again.seats == (double)USERS && again.added == 0 && again.sharers == 2);
   tally_free(&tally);
 }
 

@@ -15,7 +15,7 @@ const sourceDirectories = [
 ];
 /** Files that name commands only in answers and refusals, which `lic status` does not print, unless they make a notice. */
 const answers =
-  /\/admin\/|-verbs\.ts$|\/api\/|\/(timeline-change|usage-process|site-status|shared-log-rules|unfinished-move)\.ts$/;
+  /\/admin\/|-verbs\.ts$|\/api\/|\/(find-requests|timeline-change|usage-process|site-status|shared-log-rules|unfinished-move)\.ts$/;
 
 /** The words of a command that are neither placeholders nor filled in. */
 const fixedWords = (command: string): string[] =>

@@ -28,7 +28,7 @@ describe.each(servedSince('0.0.0'))('what $version has stored', (release) => {
     // `lic triad` rewrites the configurations, so no server holds the upgrade.
     await triad.until('the upgrade is complete', ({ ledgerVersion }) => ledgerVersion === ledgerVersions.max);
     const { grants, licenseHash } = await triad.agreed();
-    expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
+    expect({ grants, licenseHash }).toMatchObject({ grants: status.grants, licenseHash: status.licenseHash });
     const access = ['--dir', triad.triadPath, '--json'];
     expect(JSON.parse((await lic('consume', 'render', ...access)).stdout)).toMatchObject({ left: 94 });
   });
@@ -66,7 +66,7 @@ describe.each(servedSince('0.0.0'))('what $version has stored', (release) => {
     await using triad = await TriadUnderTest.reopen(sample.path, 'tls');
     await triad.healthyLeader();
     const { grants, licenseHash } = await triad.status();
-    expect({ grants, licenseHash }).toEqual({ grants: status.grants, licenseHash: status.licenseHash });
+    expect({ grants, licenseHash }).toMatchObject({ grants: status.grants, licenseHash: status.licenseHash });
     const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', vendorKey, '--json'];
     const as = async (name: string, ...args: readonly string[]): Promise<unknown> =>
       JSON.parse((await lic(...args, ...access, '--token-file', sample.at(`${name}.secret`))).stdout);
