@@ -23,7 +23,7 @@ import { type PoolUse, SeatTally } from './seat-tally.ts';
 class CheckedLedger extends LedgerAndModel {
   checked = 0;
   readonly #tallies = new Map<string, SeatTally>();
-  readonly #uses = new Map<string, PoolUse>();
+  readonly #uses = new Map<string, { readonly held: SeatTally; readonly use: PoolUse }>();
   readonly #queued = new Map<string, ClaimRequest>();
 
   step(step: Step): void {
@@ -36,7 +36,10 @@ class CheckedLedger extends LedgerAndModel {
   #take(event: LedgerEvent, command: LedgerCommand): void {
     if (event.kind === 'queued' && command.kind === 'checkout') this.#queued.set(event.entry.id, command);
     if (event.kind === 'granted') this.#granted(event, command);
-    if (event.kind === 'ended') this.#tallyOf(event.grant).remove(this.#uses.get(event.grant.id)!);
+    if (event.kind === 'ended') {
+      const { held, use } = this.#uses.get(event.grant.id)!;
+      held.remove(use);
+    }
     if (event.kind === 'consumed' && command.kind === 'consume')
       expect(this.#check({ kind: 'consumption', request: command, answer: event.consumption })).toMatchObject({
         isCovered: true,
@@ -50,9 +53,9 @@ class CheckedLedger extends LedgerAndModel {
   #granted({ grant, place }: Extract<LedgerEvent, { kind: 'granted' }>, command: LedgerCommand): void {
     const request =
       place === undefined && command.kind === 'checkout'
-        ? [command, ...(command.more ?? [])][grant.checkoutSeq - command.seq]!
+        ? { ...[command, ...(command.more ?? [])][grant.checkoutSeq - command.seq]!, user: command.user }
         : this.#queued.get(place!)!;
-    const held = this.#tallyOf(grant);
+    const held = this.#tallyOf(grant, request);
     const coverage = this.#check({ kind: 'grant', request, answer: grant }, held);
     const { vendorData, expiresAtMs, takes } = grant;
     expect(coverage, JSON.stringify({ coverage, grant })).toMatchObject({
@@ -65,7 +68,7 @@ class CheckedLedger extends LedgerAndModel {
     // A booking shares no seats: only the checkouts that draw from it do.
     if (grant.booked === undefined) expect(coverage.use.share === undefined).toBe(grant.share === undefined);
     held.add(coverage.use);
-    this.#uses.set(grant.id, coverage.use);
+    this.#uses.set(grant.id, { held, use: coverage.use });
   }
 
   #check(claim: Claim, held = new SeatTally()): Coverage {
@@ -74,9 +77,9 @@ class CheckedLedger extends LedgerAndModel {
     return checkCoverage(entitlements, claim, { nowMs: this.ledger.summary().licenseTimeMs + clockAheadMsMax, held });
   }
 
-  /** As in the client, bookings are counted apart from the seats that may be drawn from them. */
-  #tallyOf({ session, booked }: GrantView): SeatTally {
-    const key = booked === undefined ? session : `${session} booked`;
+  /** As in the client, bookings, the client's own seats and those for named users are counted apart. */
+  #tallyOf({ session, booked }: GrantView, { user }: ClaimRequest): SeatTally {
+    const key = booked === undefined ? `${session} ${user === undefined ? 'own' : 'users'}` : `${session} booked`;
     if (!this.#tallies.has(key)) this.#tallies.set(key, new SeatTally());
     return this.#tallies.get(key)!;
   }

@@ -56,10 +56,11 @@ it("counts all of a person's spellings together, also after the person joins a g
   expect(served('ann')).toEqual([]);
 });
 
-it('shares no seat between spellings', () => {
+it('shares a seat between the spellings of a listed domain, and no others', () => {
   const fixture = new LedgerFixture([{ name: 'cad', count: 1, sharedBy: ['user'] }]);
-  fixture.run(policy(domains, 'include: [{ user: ann }]'));
-  const replies = ['ann', 'ann', 'EXAMPLE\\ann'].map((user, at) => fixture.client(`c${at}`, { user }).checkout('cad'));
+  fixture.run(policy(domains, 'exclude: [{ user: bob }]'));
+  const users = ['ann', 'EXAMPLE\\ann', 'OTHER\\ann'];
+  const replies = users.map((user, at) => fixture.client(`c${at}`, { user }).checkout('cad'));
   expect(replies.map(({ kind }) => kind)).toEqual(['granted', 'granted', 'denied']);
 });
 

@@ -81,7 +81,7 @@ it('prints the same for each command, in the office and at its service', async (
     [0, 'office orders web --dismiss twice --json'],
     [0, 'office shop-token'],
     [0, `office catalog --replace ${at('catalog.yaml')}`],
-    [1, `office catalog --replace ${at('catalog.yaml')} --base ${at('request.json')}`],
+    [1, `office catalog --replace ${at('newer.yaml')} --base ${at('request.json')}`],
     [0, 'office catalog'],
     [0, `office catalog --replace ${at('newer.yaml')}`],
     [2, 'office update nothing'],

@@ -58,6 +58,9 @@ describe('servers with a shared log', () => {
     await cluster.run(2_000);
     expect(held.map(({ state }) => state)).toEqual(['holding', 'holding']);
     expect(inUseAt(second)).toBe(3);
+    await cluster.during(held[0].checkin());
+    await cluster.run(100);
+    expect(order).toEqual(['c']);
     await cluster.during(held[1].checkin());
     await cluster.during(Promise.all([third, fourth]));
     expect(order).toEqual(['c', 'd']);
