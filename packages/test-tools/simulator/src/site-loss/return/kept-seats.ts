@@ -17,6 +17,8 @@ export class KeptSeats {
   readonly #losses = new Map<string, string>();
   /** By host: when its outage ended. */
   readonly #backMs = new Map<string, number>();
+  /** The grants whose lease has expired, and that no server has confirmed since. */
+  readonly #expired = new Set<Grant>();
   #sinceMs = Infinity;
   #recovered: string | undefined;
 
@@ -38,6 +40,8 @@ export class KeptSeats {
 
   watch(host: string, grant: Grant): void {
     const { world } = this.#stage.cluster;
+    grant.on('lost', () => this.#expired.add(grant));
+    grant.on('resumed', () => this.#expired.delete(grant));
     grant.on('ended', ({ code }) => {
       if (code !== 'checkedIn' && world.nowMs >= this.#sinceMs) this.#lost(host, grant);
     });
@@ -68,10 +72,14 @@ export class KeptSeats {
   }
 
   /** The exceptions that the guarantees state. `leader` still has the grant. */
-  #excuseFor(host: string, { id, ended, leaseMs }: Grant, leader: ClusterServer): SiteLossPath | undefined {
+  #excuseFor(host: string, grant: Grant, leader: ClusterServer): SiteLossPath | undefined {
+    const { id, feature, ended, leaseMs } = grant;
     if (ended === undefined)
       return this.#sites.hadLinkDown(leaseMs) ? 'excused: a seat lost while a link is down' : undefined;
     const ledger = ledgerOf(leader);
+    // The lost servers may have given such a seat away (guarantee M5 Recovery).
+    if (ended.code === 'reclaimed' && this.#expired.has(grant) && ledger.isWaitingToOpen?.(feature) === true)
+      return 'excused: an expired lease before its feature opens';
     const rivals = this.#stage.cluster.leaders().filter((other) => other !== leader);
     if (rivals.length === 0) {
       // Only a ledger that was recovered accepts an epoch that another instance has issued.
