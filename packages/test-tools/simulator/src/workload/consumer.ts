@@ -2,6 +2,7 @@ import { type Client, createClient, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import type { MemoryNetwork, SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
+import type { HolderChecks } from '../checks/holder-checks.ts';
 import type { MeterChecks } from '../checks/meter-checks.ts';
 import type { Fail } from '../checks/violation.ts';
 import { vendorKeys } from '../cluster/cluster-license.ts';
@@ -18,6 +19,7 @@ export interface ConsumerParts {
   /** A metered feature. */
   readonly feature: string;
   readonly meters: MeterChecks;
+  readonly holders: HolderChecks;
   readonly note: (who: string, what: string) => void;
   readonly fail: Fail;
 }
@@ -89,7 +91,7 @@ export class Consumer {
 
   /** Returns whether the process is still alive. */
   async #consume(client: Client, runtime: VirtualRuntime): Promise<boolean> {
-    const { random, feature, meters, fail, note, name, plan } = this.#parts;
+    const { random, feature, meters, holders, fail, note, name, plan } = this.#parts;
     const count = random.between(1, 4);
     const countMin = random.chance(shares.part) ? 1 : count;
     const giveUp = new AbortController();
@@ -110,6 +112,7 @@ export class Consumer {
     } catch (error) {
       const code = errorCode(error);
       note(name, `could not use ${count} of ${feature}: ${code}`);
+      if (code === 'UPGRADE_REQUIRED' && holders.wasUpgradePending) return true;
       if (isDenialError(error) ? expectedDenials.has(code) : giveUp.signal.aborted || unresolvedCodes.has(code)) {
         if (!isDenialError(error)) meters.unresolved(count);
       } else fail('bug', `${name} got ${code}, asked to use ${count} of ${feature}: ${errorMessage(error)}`);

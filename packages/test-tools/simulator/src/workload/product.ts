@@ -268,6 +268,7 @@ export class Product {
 
   #unexpected(error: unknown, what: string): void {
     const code = isAbort(error) ? 'ABORTED' : errorCode(error);
+    if (code === 'UPGRADE_REQUIRED' && this.#parts.holders.wasUpgradePending) return;
     if (!expectedCodes.has(code))
       this.#parts.fail('bug', `${this.name} got ${code} for ${what}: ${errorMessage(error)}`);
   }
