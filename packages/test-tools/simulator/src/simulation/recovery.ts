@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Client, createClient, type Grant } from '@lic/client';
 import type { GrantView } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { clockRules } from '@lic/server-app/internal';
 import type { MemoryNetwork, VirtualWorld } from '@lic/testkit';
@@ -163,7 +164,8 @@ function aheadMs({ servers }: RecoveryParts): number {
 
 /** Returns false if the policy or the license has changed meanwhile. */
 async function takeEverything(parts: RecoveryParts, client: Client, host: string): Promise<boolean> {
-  const patienceMs = deadlinePatienceMs(parts);
+  // License time is days ahead if the leader has yet to undo a provisional step.
+  const patienceMs = Math.min(deadlinePatienceMs(parts), ledgerLimits.waitMsMax);
   // Suites, tokens and higher versions come first, because they would also serve the other checkouts.
   const covers = ({ suite, tokens }: Feature): boolean => (suite ?? tokens) !== undefined;
   const features = parts.features().toReversed();
