@@ -56,7 +56,7 @@ type RarestPath =
   | 'a misdated borrow is returned'
   | 'excused: a repeat that the other instance has denied'
   | 'excused: a seat lost while a link is down'
-  | 'excused: an expired lease before its feature opens'
+  | 'excused: an expired lease during the wait'
   | 'excused: a session that both instances have'
   | 'excused: a holder returns too late to the old site';
 

@@ -73,13 +73,13 @@ export class KeptSeats {
 
   /** The exceptions that the guarantees state. `leader` still has the grant. */
   #excuseFor(host: string, grant: Grant, leader: ClusterServer): SiteLossPath | undefined {
-    const { id, feature, ended, leaseMs } = grant;
+    const { id, ended, leaseMs } = grant;
     if (ended === undefined)
       return this.#sites.hadLinkDown(leaseMs) ? 'excused: a seat lost while a link is down' : undefined;
     const ledger = ledgerOf(leader);
     // The lost servers may have given such a seat away (guarantee M5 Recovery).
-    if (ended.code === 'reclaimed' && this.#expired.has(grant) && ledger.isWaitingToOpen?.(feature) === true)
-      return 'excused: an expired lease before its feature opens';
+    if (ended.code === 'reclaimed' && this.#expired.has(grant) && !ledger.summary().isOpen)
+      return 'excused: an expired lease during the wait';
     const rivals = this.#stage.cluster.leaders().filter((other) => other !== leader);
     if (rivals.length === 0) {
       // Only a ledger that was recovered accepts an epoch that another instance has issued.
