@@ -69,9 +69,23 @@ it.each([
   ],
   ['ClusterIP', servers(() => ({})), 'tls://acme-2.it.svc:7411 wss://acme-2.it.svc:7412'],
 ])("with %s, the clients' addresses come first", (type, list, addresses) => {
-  const { find, config } = render({ service: { type }, servers: list });
+  const loadBalancerSourceRanges = type === 'LoadBalancer' ? ['10.0.0.0/8'] : [];
+  const { find, config } = render({ service: { type, loadBalancerSourceRanges }, servers: list });
   expect(parse(config).servers[1]).toEqual({ name: 'b', addresses: addresses.split(' ') });
   expect(find('Service', 'acme-2').spec).toMatchObject({ type, publishNotReadyAddresses: true });
+});
+
+it('a load balancer needs its allowed ranges, and the line that the error names opens it', () => {
+  const line = 'loadBalancerSourceRanges: [0.0.0.0/0]';
+  expect(() => render({ service: {} })).toThrow(line);
+  const { find } = render({ service: parse(line) });
+  for (const name of ['acme-1', 'acme-2', 'acme-3']) expect(find('Service', name).spec).toMatchObject(parse(line));
+});
+
+it('node ports refuse ranges, which Kubernetes would not apply', () => {
+  const service = { type: 'NodePort', loadBalancerSourceRanges: ['10.0.0.0/8'] };
+  const list = servers((at) => ({ host: 'h', nodePort: 30_000 + 2 * at }));
+  expect(() => render({ service, servers: list })).toThrow('Remove the line loadBalancerSourceRanges');
 });
 
 it('the optional values reach their objects', () => {
@@ -88,7 +102,7 @@ it('the optional values reach their objects', () => {
     podAnnotations: { team: 'it' },
     podSecurityContext: { runAsUser: null, runAsGroup: null, fsGroup: null },
     storage: { className: 'fast' },
-    service: { annotations: { internal: 'true', address: 'any' } },
+    service: { annotations: { internal: 'true', address: 'any' }, loadBalancerSourceRanges: ['10.0.0.0/8'] },
     servers: servers((at) => ({ host: `h${at}`, annotations: { address: `10.0.0.${at}` } })),
   });
   const secrets = ['keys', 'keys', 'files'].map((secretName) => ({ secret: { secretName } }));
@@ -108,6 +122,8 @@ it.each([
   ['two servers have h:7411', { servers: servers(() => ({ host: 'h' })) }],
   ['two servers have a', { servers: servers((at) => ({ name: 'a', host: `h${at}` })) }],
   ['servers[0].nodePort', { service: { type: 'NodePort' } }],
+  ['/service/loadBalancerSourceRanges/0', { service: { loadBalancerSourceRanges: [''] } }],
+  ['passwordFile: /etc/lic/files/etcd-password', { config: { consensus: { kind: 'etcd', password: 'secret' } } }],
   ['config.data is set by the chart', { config: { data: '/tmp' } }],
 ])('wrong values are refused with: %s', (message, values) => {
   expect(() => render(values)).toThrow(message);

@@ -190,7 +190,8 @@ describe.skipIf(missing !== undefined)(title, { timeout: buildMsMax }, () => {
     await cluster.sh(`helm uninstall lic --wait --cascade foreground
       echo 'export LIC_SERVERS=tls://10.200.0.1:30030' >>.profile`);
     const servers = ranks.map((rank) => ({ name: `lic${rank}`, host: '10.200.0.1', nodePort: 30_000 + 10 * rank }));
-    await upgrade(`--set service.type=NodePort --set-json 'servers=${JSON.stringify(servers)}'`);
+    const service = "--set service.type=NodePort --set-json 'service.loadBalancerSourceRanges=[]'";
+    await upgrade(`${service} --set-json 'servers=${JSON.stringify(servers)}'`);
     await untilInSync();
     // Each change of leader restarts the wait that follows the restore, and a busy machine has such changes.
     expect(await cluster.sh('lic run --feature compare --wait 600 -- lic admin list')).toContain('ann');

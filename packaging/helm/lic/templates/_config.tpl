@@ -27,6 +27,7 @@ last one, so their links don't depend on a load balancer or on the site's DNS.
 
 {{/* The configuration, which is the same for all servers. */}}
 {{- define "lic.config" -}}
+{{- include "lic.checkPasswords" . }}
 {{- $own := dict
   "license" "/etc/lic/license/license.lic"
   "identity" "/etc/lic/identity.key"

@@ -1,3 +1,4 @@
+{{- include "lic.checkExposure" . -}}
 apiVersion: v1
 kind: Service
 metadata:
@@ -27,9 +28,7 @@ spec:
   {{- if eq $service.type "LoadBalancer" }}
   # Keeps the clients' addresses, for the policy and the limits.
   externalTrafficPolicy: Local
-  {{- with $service.loadBalancerSourceRanges }}
-  loadBalancerSourceRanges: {{ toJson . }}
-  {{- end }}
+  loadBalancerSourceRanges: {{ toJson $service.loadBalancerSourceRanges }}
   {{- end }}
   # Servers become ready only after they have reached each other.
   publishNotReadyAddresses: true
