@@ -44,8 +44,20 @@ const bundle = () =>
 /** @param {string} script @param {readonly string[]} args */
 const runBuilt = async (script, ...args) => (await turbo('build')) || attach(process.execPath, [script, ...args]);
 
+/** The addresses of the page in `examples/browser-compare`. */
+const exampleOrigins = ['http://127.0.0.1:8081', 'http://localhost:8081'];
+
 /** Node's arguments that run the sample triad. */
-const triad = ['apps/server/bin/lic.js', 'triad', '--terms', 'examples/acme.terms.json', '--dir', '.lic-data'];
+const triad = [
+  'apps/server/bin/lic.js',
+  'triad',
+  '--terms',
+  'examples/acme.terms.json',
+  '--dir',
+  '.lic-data',
+  '--set',
+  `origins=${JSON.stringify(exampleOrigins)}`,
+];
 
 /** Bundles only what a triad and a product need. The command is made from the sources, so neither waits for the other. */
 const bundleCommandAndClient = () =>

@@ -7,10 +7,10 @@ import { sleep } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 
-const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
+const get = (path: string, more = ''): string => `GET ${path} HTTP/1.1\r\nHost: localhost\r\n${more}\r\n`;
 /** A request with a body that never ends, in chunks of one byte. */
 const chunked = (start: string): string =>
-  `${start} HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\na\r\n'.repeat(10_000)}`;
+  `${start} HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n${'1\r\na\r\n'.repeat(10_000)}`;
 
 const hello = JSON.stringify({ t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'flood' });
 const status = JSON.stringify({ t: 'status', id: 1 });

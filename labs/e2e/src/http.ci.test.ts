@@ -58,7 +58,7 @@ it('every server answers HTTPS, and seats and `lic console` keep working while s
   expect((await askLocal('status', { token: undefined })).status).toBe(401);
   expect((await askLocal('status', { token: 'secret' })).status).toBe(401);
   expect((await askLocal('status', { headers: { origin: 'http://127.0.0.1:1' } })).status).toBe(403);
-  expect((await askLocal('status', { headers: { host: 'rebound.example.com' } })).status).toBe(421);
+  expect((await askLocal('status', { headers: { host: 'rebound.example.com' } })).status).toBe(403);
   expect((await askLocal('admin/drain', { body: { server: String(last) }, headers: { origin } })).status).toBe(200);
 
   using events = await listenTo(`${origin}/api/v1/events`, { token });

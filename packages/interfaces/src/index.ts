@@ -66,6 +66,7 @@ export type {
   Listener,
   ListenOptions,
   RemoteEnd,
+  RequestedHost,
   Transport,
   TransportContext,
   TransportFactory,

@@ -29,6 +29,16 @@ export interface CloseReason {
   readonly message: string;
 }
 
+/** The host that an HTTP client has asked for, and how its request has arrived. */
+export interface RequestedHost {
+  /** The `Host` header, or the `X-Forwarded-Host` of a trusted proxy, e.g. `lic1.example.com:7412`. */
+  readonly host: string;
+  /** Whether the client has used TLS, to this server or to a trusted proxy. */
+  readonly isEncrypted: boolean;
+  /** Whether a trusted proxy has forwarded the request. */
+  readonly isProxied: boolean;
+}
+
 /** The other end of a connection. */
 export interface RemoteEnd {
   /** The address of the other end, e.g. `tcp://127.0.0.1:51423`. For logs and policy, never for trust. */
@@ -43,7 +53,9 @@ export interface RemoteEnd {
    * `https://example.com`, or `null` for a page without one. Absent for a program, and with a transport that does not
    * know it.
    */
-  readonly origin?: string;
+  readonly origin?: string | undefined;
+  /** The host that this page has asked for, by which a server recognizes its own pages. Absent without `origin`. */
+  readonly requested?: RequestedHost | undefined;
   /**
    * The HTTP plug-in has verified that the caller is an administrator, so its denials are not masked. Transports never
    * set it.

@@ -3,6 +3,8 @@
 export { actionText, describeActions, refusedVerb } from './api/action-text.ts';
 export { adviceDetails, adviceSentence } from './api/advice-texts.ts';
 export { describeForming } from './api/forming.ts';
+export { anyOrigin, originExpected, originFrom } from './api/origin.ts';
+export { pageRefusal } from './api/page-refusal.ts';
 export { describePool, reportedTimeline, stepsOfPool } from './api/pool-timeline.ts';
 export { type Costs, type Sizing, tablePageSchema } from './api/renewal.ts';
 export { describeReservations } from './api/reservations.ts';
@@ -40,3 +42,4 @@ export {
   type VerbResult,
   verbResults,
 } from './api/verb-results.ts';
+export { type PageRight, rightOfPage, type WebCaller, type WebSite } from './api/web-pages.ts';

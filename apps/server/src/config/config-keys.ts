@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { defaultSettings, ledgerLimits, parseAddressRanges, timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
+import { originExpected, originFrom } from '@lic/protocol/internal/api';
 import { looksUnexpanded } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 import { isKeyText } from '../keys/key-text.ts';
@@ -9,7 +10,6 @@ import { alertsSchema } from './alerts-config.ts';
 import { consensusSchema } from './consensus-config.ts';
 import { directorySchema } from './directory-config.ts';
 import { durationSchema } from './duration.ts';
-import { originExpected, originFrom } from './origin.ts';
 import { signInSchema } from './sign-in-config.ts';
 import { siteConfigSchema } from './site-config.ts';
 
@@ -134,9 +134,9 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .optional()
         .meta({
           type: 'list of origins',
-          default: 'all',
+          default: "the servers' own",
           description:
-            "The [web pages](../guides/product/clients.md#web-pages) that may connect, such as `https://app.example.com`. Pages served by the servers themselves may always connect. If unset, any page may connect, but only the servers' own pages may send administrative requests.",
+            'The [web pages](../guides/product/clients.md#web-pages) that may connect, such as `https://app.example.com`, and further [host names](http.md#pages-and-host-names) for HTTP without TLS. `"*"` admits all, but not for administration.',
         }),
       servers: z
         .array(

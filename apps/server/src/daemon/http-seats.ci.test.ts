@@ -262,7 +262,11 @@ it("counts each checkout against its address's sessions, and neither a repeat no
 it('serves the web pages that `origins` lets connect, and checks a token that is sent', async () => {
   const from = async (origin: string) =>
     (await post('checkout', newRequest('compare'), standBy, { headers: { origin } })).status;
-  expect(await from('https://elsewhere.example.com')).toBe(200);
+  const headers = { origin: 'https://elsewhere.example.com' };
+  for (const verb of ['checkout', 'consume', 'borrow'] as const)
+    expect((await post(verb, newRequest('compare'), standBy, { headers })).body.code).toBe('ORIGIN_REFUSED');
+  const own = { host: 'localhost:9000', origin: 'http://localhost:9000' };
+  expect((await post('checkout', newRequest('compare'), standBy, { headers: own })).status).toBe(200);
   for (const name of InProcessTriad.names) await triad.reread(name, { origins: ['https://app.example.com'] });
   expect([await from('https://elsewhere.example.com'), await from('null')]).toEqual([403, 403]);
   expect(await from('https://app.example.com')).toBe(200);

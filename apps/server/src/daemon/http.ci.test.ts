@@ -256,17 +256,19 @@ it("ends a stream when its reader's role expires", async () => {
   expect((await ask('events', { token: 'guest' })).status).toBe(401);
 });
 
-it('accepts tokens only from its own and listed origins, and refuses all others once there is a list', async () => {
+it('accepts tokens only from its own and listed origins, and refuses all others unless "*" is listed', async () => {
   const [page, other] = ['https://app.example.com', 'https://elsewhere.example.com'];
   const from = async (origin: string) => {
     const answers = [await ask('me', { headers: { origin } }), await ask('me', { headers: { origin }, token: 'vera' })];
     return [...answers.map(({ status }) => status), answers[0]?.headers['access-control-allow-origin']];
   };
-  expect(await from(page)).toEqual([200, 403, page]);
-  served.live.origins = [page];
+  expect(await from(page)).toEqual([403, 403, undefined]);
+  served.live.origins = ['*', page];
   onTestFinished(() => {
     served.live.origins = undefined;
   });
+  expect(await from(other)).toEqual([200, 403, other]);
+  served.live.origins = [page];
   expect(await from(other)).toEqual([403, 403, undefined]);
   for (const origin of [page, served.url, served.url.replace('127.0.0.1', 'localhost')])
     expect(await from(origin)).toEqual([200, 200, origin]);

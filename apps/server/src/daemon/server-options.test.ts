@@ -44,6 +44,7 @@ it.each<[string, object]>([
   ['store: must be omitted', { consensus: etcd({ endpoints: ['http://127.0.0.1:1'] }) }],
   ['store: expected the result of a call', { store: fileLogStore }],
   ['listen: expected a list', { listen: 'tcp://127.0.0.1:0' }],
+  ['origins[0]: expected the origin of a page', { origins: ['https://app.example.com/'] }],
   ['origins: expected a list', { origins: 'https://app.example.com' }],
   ['identity.privateKeyPem: expected text', { identity: { publicKey: identity.publicKey } }],
   ['identity.privateKeyPem: expected the text of', { identity: { ...identity, privateKeyPem: 'a.pem' } }],

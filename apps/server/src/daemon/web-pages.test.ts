@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { WelcomeMessage } from '@lic/protocol';
 import { withProof } from '@lic/protocol/internal';
+import { askHttp } from '@lic/support/http-client';
 import { expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
@@ -15,8 +16,8 @@ type Answer = Readonly<Record<string, unknown>>;
  * Connects as a page of that origin, or as a program. Returns the server's first message and its answer to each
  * request.
  */
-async function open(address: string, origin?: string) {
-  const socket = new WebSocket(address, origin === undefined ? {} : { origin });
+async function open(address: string, origin?: string, headers: Readonly<Record<string, string>> = {}) {
+  const socket = new WebSocket(address, { headers, ...(origin !== undefined && { origin }) });
   const received: Answer[] = [];
   socket.on('message', (data: Buffer) => received.push(JSON.parse(data.toString()) as Answer));
   const closed = once(socket, 'close');
@@ -35,13 +36,13 @@ async function open(address: string, origin?: string) {
 const own = 'https://lic1.example.com:7412';
 
 /** One server that is known at the address of that origin. */
-async function serveOn(listen: string, plain: 'accept' | 'refuse') {
+async function serveOn(listen: string, plain: 'accept' | 'refuse', more: object = {}) {
   const features = [{ name: 'compare', version: '12.0', count: 2 }];
   const servers = [{ name: 'lic1', addresses: [own.replace('https', 'ws')] }];
-  const triad = await InProcessTriad.start(features, { listen: [listen], plain, servers }, { isSingle: true });
+  const triad = await InProcessTriad.start(features, { listen: [listen], plain, servers, ...more }, { isSingle: true });
   const server = triad.server(1);
   const [address = ''] = server.addresses;
-  return { server, live: triad.live(1), address, [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose]() };
+  return { triad, server, live: triad.live(1), address, [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose]() };
 }
 
 it('web pages connect and administer as configured, and programs are not treated as pages', {
@@ -64,7 +65,8 @@ it('web pages connect and administer as configured, and programs are not treated
   };
   await expect.poll(async () => (await server.status()).quorum).toBe(true);
 
-  // Without a list every page may connect, and none but the servers' own may administer.
+  // Every page may connect, and none but the servers' own may administer.
+  live.origins = ['*'];
   const refused = ['ORIGIN_REFUSED', 'ORIGIN_REFUSED'];
   const served = ['statusAnswer', 'adminAnswer'];
   expect(await administer(stranger)).toEqual(refused);
@@ -90,6 +92,56 @@ it('web pages connect and administer as configured, and programs are not treated
   await other.closed;
 });
 
+/** The first message to a WebSocket with these headers. */
+async function greeting(...request: Parameters<typeof open>): Promise<Answer> {
+  const { first, close, closed } = await open(...request);
+  close();
+  await closed;
+  return first;
+}
+
+it('refuses other pages and rebound ones by default, and names the line in the error and the log', {
+  tags: 'slow',
+}, async () => {
+  await using running = await serveOn('ws://127.0.0.1:0', 'refuse');
+  const { triad, address } = running;
+  const alias = { host: 'alias.example.com:7412' };
+  const rebound = `http://${alias.host}`;
+  const ask = (path: string, headers: Readonly<Record<string, string>>) =>
+    askHttp(address.replace('ws', 'http') + path, { headers });
+  const refusal = (entry: string) => ({
+    code: 'ORIGIN_REFUSED',
+    message: expect.stringContaining(`origins: ["${entry}"]`),
+  });
+
+  expect(await greeting(address, stranger)).toMatchObject(refusal(stranger));
+  expect(await greeting(address, 'null')).toMatchObject(refusal('*'));
+  expect(await greeting(address, rebound, alias)).toMatchObject(refusal(rebound));
+  expect(await ask('/api/v1/status', { origin: listed })).toMatchObject({ status: 403, body: refusal(listed) });
+  expect(await ask('/api/v1/status', alias)).toMatchObject({ status: 403, body: refusal(rebound) });
+  for (const origin of [stranger, listed])
+    expect(triad.warningFields).toContainEqual(expect.objectContaining({ origin, reason: refusal(origin).message }));
+
+  expect(await greeting(address, undefined, alias)).toMatchObject({ t: 'welcome' });
+  expect(await greeting(address, address.replace('ws', 'http'))).toMatchObject({ t: 'welcome' });
+  expect(await ask('/health', alias)).toMatchObject({ status: 200 });
+
+  await triad.reread('lic1', { origins: [rebound] });
+  expect(await greeting(address, rebound, alias)).toMatchObject({ t: 'welcome' });
+  expect(await ask('/metrics', alias)).toMatchObject({ status: 200 });
+  await triad.reread('lic1', { origins: ['*'] });
+  expect(await greeting(address, 'null')).toMatchObject({ t: 'welcome' });
+  expect(await ask('/metrics', { host: 'other.example.com' })).toMatchObject({ status: 200 });
+});
+
+it("takes a page's host from a trusted proxy", { tags: 'slow' }, async () => {
+  await using running = await serveOn('ws://127.0.0.1:0', 'refuse', { trustedProxies: ['127.0.0.1'] });
+  const forwarded = { 'x-forwarded-for': '192.0.2.1', 'x-forwarded-proto': 'https', 'x-forwarded-host': 'site.test' };
+  expect(await greeting(running.address, 'https://site.test', forwarded)).toMatchObject({ t: 'welcome' });
+  for (const origin of ['http://site.test', stranger])
+    expect(await greeting(running.address, origin, forwarded)).toMatchObject({ code: 'ORIGIN_REFUSED' });
+});
+
 it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", {
   tags: 'slow',
 }, async () => {
@@ -102,5 +154,5 @@ it("a page loaded without TLS gets plain addresses first, since browsers reject 
   };
   const [plain, withTls] = ['ws://lic1.example.com:7412', 'wss://lic1.example.com:7412'];
   expect(await told()).toEqual([withTls, plain]);
-  expect(await told(stranger)).toEqual([plain, withTls]);
+  expect(await told(own)).toEqual([plain, withTls]);
 });

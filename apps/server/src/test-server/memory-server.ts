@@ -1,6 +1,7 @@
 import { raft } from '@lic/consensus';
 import { ed25519Scheme, type Ledger } from '@lic/core';
 import { LicError, silentLogger } from '@lic/interfaces';
+import { anyOrigin } from '@lic/protocol/internal/api';
 import { sleep } from '@lic/runtime/internal/async';
 import { createServer, type Server, type ServerOptions } from '@lic/server-app';
 import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
@@ -58,6 +59,8 @@ export class MemoryServer {
       scheme: ed25519Scheme,
       listen: [...this.#addresses],
       servers: [{ name: serverName, addresses: this.#addresses }],
+      // A product's tests serve their pages from any origin, and this server's license is worthless.
+      origins: [anyOrigin],
       isNew: this.#isNew,
       timing,
       settings,

@@ -1,7 +1,9 @@
+import { once } from 'node:events';
 import type { Grant, GrantEvents } from '@lic/client';
 import { tls } from '@lic/transport-tcp';
 import { ws, wss } from '@lic/transport-ws';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { WebSocket } from 'ws';
 import { startTestServer } from './index.ts';
 
 const features = [{ name: 'compare', count: 2 }, { name: 'merge' }];
@@ -36,6 +38,16 @@ describe('a test server, while the test fakes clocks and timers', () => {
     ]);
     await Promise.all([...grants.map((grant) => next(grant, 'resumed')), server.restart()]);
     expect(server.grants()).toHaveLength(2);
+  });
+
+  it('welcomes a page of any origin', async () => {
+    await using server = await startTestServer({ features });
+    const page = new WebSocket(String(server.webServers[0]), { origin: 'http://localhost:5173' });
+    const answer = once(page, 'message');
+    await once(page, 'open');
+    page.send(JSON.stringify({ t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'page' }));
+    expect(JSON.parse(String(await answer))).toMatchObject({ t: 'welcome' });
+    page.terminate();
   });
 
   it('denies and allows each feature by itself', { tags: 'slow' }, async () => {

@@ -49,6 +49,8 @@ export class InProcessTriad implements AsyncDisposable {
   readonly vendorKey: string;
   /** The warnings that the servers have logged, each after its server's name. */
   readonly warnings: string[] = [];
+  /** The fields of those warnings. */
+  readonly warningFields: unknown[] = [];
   readonly #origin: string;
   readonly #basePort: number;
   readonly #running = new Map<string, { readonly server: Server; readonly live: LiveSettings }>();
@@ -154,7 +156,10 @@ export class InProcessTriad implements AsyncDisposable {
 
   async start(id: ServerId, changes: Partial<ServerConfig> = {}, site?: SiteView): Promise<Server> {
     const config = { ...(await this.config(id)), ...changes };
-    const warn = (message: string): void => void this.warnings.push(`${nameOf(id)}: ${message}`);
+    const warn: Logger['warn'] = (message, fields) => {
+      this.warnings.push(`${nameOf(id)}: ${message}`);
+      this.warningFields.push(fields);
+    };
     const logger: Logger = { ...silentLogger, warn, child: () => logger };
     const live = await LiveSettings.read(config);
     const server = await composeServer(config, { isNew: true, logger, live, usageReader, site });

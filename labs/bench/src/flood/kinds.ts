@@ -39,7 +39,8 @@ const framed = (message: ClientMessage): Buffer => tcpFrame(encodeClientMessage(
 export const hello = (relay = false): Buffer =>
   framed({ t: 'hello', protocol: { min: 1, max: 2 }, nonce: randomText(32), agent: 'flood', ...(relay && { relay }) });
 
-const get = (path: string, headers = ''): Buffer => Buffer.from(`GET ${path} HTTP/1.1\r\nHost: a\r\n${headers}\r\n`);
+const get = (path: string, headers = ''): Buffer =>
+  Buffer.from(`GET ${path} HTTP/1.1\r\nHost: localhost\r\n${headers}\r\n`);
 const upgrade = get(
   '/',
   `Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: ${'A'.repeat(22)}==\r\n`,

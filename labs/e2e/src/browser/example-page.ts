@@ -7,6 +7,9 @@ import type { TriadUnderTest } from '@lic/support/triad-under-test';
 
 const main = fileURLToPath(new URL('../../../../examples/browser-compare/dist/main.js', import.meta.url));
 
+/** The setting that admits the page, whose port is known only after the triad has started. */
+export const anyPage = 'origins=["*"]';
+
 /** The example page's own server, for a triad's WebSocket addresses. */
 export interface ServedPage extends AsyncDisposable {
   readonly url: string;

@@ -24,7 +24,8 @@ describe.skipIf(needs !== '')(`a page whose network is down for ${outageMs / 1_0
   beforeAll(async () => {
     // The servers don't advertise their WebSocket addresses, so a page can't bypass the proxies.
     const features = [{ name: 'compare', version: '12.0', count: 10 }];
-    triad = await TriadUnderTest.startServers({ features, hiddenScheme: 'ws', settings: { margin: '120s' } });
+    const settings = { margin: '120s', origins: ['*'] };
+    triad = await TriadUnderTest.startServers({ features, hiddenScheme: 'ws', settings });
   }, 180_000);
   afterAll(() => triad?.[Symbol.asyncDispose]());
 

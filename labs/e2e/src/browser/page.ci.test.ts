@@ -5,7 +5,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openInBackground } from './background-page.ts';
 import { launchChromium, needsChromium } from './chromium.ts';
-import { type ServedPage, serveExamplePage } from './example-page.ts';
+import { anyPage, type ServedPage, serveExamplePage } from './example-page.ts';
 
 // The objects that the example page exposes for the browser's console.
 declare const client: Client;
@@ -32,7 +32,8 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       { name: 'nap', version: '12.0', count: 2, leaseSeconds: napLeaseMs / 1_000 },
       { name: 'watch', version: '12.0', count: 2, leaseSeconds: watchLeaseMs / 1_000 },
     ];
-    triad = await TriadUnderTest.start(features, ['failback=sticky', 'allowShortLeases=true', `margin=${marginMs}ms`]);
+    const settings = ['failback=sticky', 'allowShortLeases=true', `margin=${marginMs}ms`, anyPage];
+    triad = await TriadUnderTest.start(features, settings);
     served = await serveExamplePage(triad);
     browser = await launchChromium({ hasTabs: true });
   }, 180_000);

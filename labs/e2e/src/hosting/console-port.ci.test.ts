@@ -60,7 +60,8 @@ describe.skipIf(whyNoHostingCluster)('the consoles on the port of the seats, beh
     cluster = await HostingCluster.prepare({ features: [{ name: 'compare', version: '1' }], processes: 1 });
     const { directory } = cluster.vendor;
     await writePair(first);
-    await hosting().start('--tls-cert', directory.at('seats.crt'), '--tls-key', directory.at('seats.key'));
+    const certificate = ['--tls-cert', directory.at('seats.crt'), '--tls-key', directory.at('seats.key')];
+    await hosting().start(...certificate, '--origin', 'https://portal.test');
     await cluster.balancers[0]!.start();
     ann = await cluster.vendor.sellWithAdmin('ann');
     bob = await cluster.vendor.sellWithAdmin('bob');
@@ -101,7 +102,15 @@ describe.skipIf(whyNoHostingCluster)('the consoles on the port of the seats, beh
       status: 421,
     });
     const headers = { origin: urlOf(ann.label, '') };
-    expect((await ask(bob.label, '/api/v1/me', { ...asBob, headers })).body.code).toBe('ORIGIN_REFUSED');
+    expect((await ask(bob.label, '/api/v1/me', { ...asBob, headers })).body).toMatchObject({
+      code: 'ORIGIN_REFUSED',
+      message: expect.stringContaining(`--origin "${headers.origin}"`),
+    });
+    const portal = { origin: 'https://portal.test' };
+    expect(await ask(bob.label, '/api/v1/me', { ...asBob, headers: portal })).toMatchObject({
+      status: 200,
+      headers: { 'access-control-allow-origin': portal.origin },
+    });
     expect((await ask('www', '/')).status).toBe(404);
   });
 

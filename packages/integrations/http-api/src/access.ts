@@ -2,10 +2,10 @@ import { type HttpExchange, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { maySend, roleFor } from '@lic/protocol/internal';
+import { type PageRight, pageRefusal, type WebCaller } from '@lic/protocol/internal/api';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 
-/** Hosts that nobody can point at this server through a name of their own (DNS rebinding). */
-const fixedHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/;
+export type WebRequest = Pick<HttpExchange, 'headers' | 'isEncrypted' | 'isConfidential'>;
 
 /** Whether nobody in the network can read a token of this request. A proxy's client is never on this machine. */
 export const maySendToken = ({ isConfidential, isEncrypted, address }: HttpExchange): boolean =>
@@ -23,24 +23,21 @@ export function originsOf(backend: ApiBackend, { isEncrypted }: HttpExchange): s
     .map((address) => new URL(address.replace('ws', 'http')).origin);
 }
 
-/**
- * The permissions of the web page that sent a request. Programs send no origin, and may do all that their token allows.
- */
-export function permissionOfPage(backend: ApiBackend, { headers, isEncrypted }: HttpExchange) {
-  const { origin, host = '' } = headers;
-  if (origin === undefined) return 'administer';
-  const isOwn = isEncrypted ? origin === `https://${host}` : origin === `http://${host}` && fixedHost.test(host);
-  // People type `localhost` for servers that are known as 127.0.0.1.
-  if (isOwn || backend.rightOfPage(origin.replace('//localhost:', '//127.0.0.1:')) === 'administer')
-    return 'administer';
-  return backend.rightOfPage(origin);
+/** What a request shows about the web page that may have sent it. Every browser sends a `Host`. */
+export function callerOf({ headers, isEncrypted, isConfidential }: WebRequest): WebCaller {
+  const { origin, host } = headers;
+  if (host === undefined) return { origin };
+  return { origin, requested: { host, isEncrypted, isProxied: isConfidential !== undefined } };
 }
 
-export const originRefused = ({ headers }: HttpExchange): LicError =>
-  new LicError(
-    'ORIGIN_REFUSED',
-    `The web page ${headers['origin']} is not allowed to make this request. To allow it, add that origin to \`origins\` in each server's configuration.`,
-  );
+/** The permissions of the web page that may have sent a request. */
+export function permissionOfPage(backend: ApiBackend, exchange: HttpExchange): PageRight {
+  const { origin, requested } = callerOf(exchange);
+  return backend.rightOfPage(origin, requested);
+}
+
+export const originRefused = (backend: ApiBackend, exchange: HttpExchange): LicError =>
+  new LicError('ORIGIN_REFUSED', pageRefusal(callerOf(exchange), backend.howToAllow));
 
 /** Authenticates the caller, and checks the role if a verb needs one. A token that is sent is always checked. */
 export async function accessOf(
@@ -71,7 +68,7 @@ export function secretOf(backend: ApiBackend, exchange: HttpExchange): string | 
         ? 'Tokens are accepted only over TLS or from localhost. This token may have been exposed, so replace it. Configure a wss listener, or use `lic console`.'
         : 'Tokens sent through a proxy are accepted only over TLS. This token may have been exposed, so replace it. A proxy that terminates TLS must send `X-Forwarded-Proto: https`, and connect to a wss address unless it connects over loopback.',
     );
-  if (permissionOfPage(backend, exchange) !== 'administer') throw originRefused(exchange);
+  if (permissionOfPage(backend, exchange) !== 'administer') throw originRefused(backend, exchange);
   const secret = /^Bearer +(\S.*)$/i.exec(authorization)?.[1];
   if (secret === undefined) throw new LicError('UNAUTHORIZED', howToSend);
   return secret;

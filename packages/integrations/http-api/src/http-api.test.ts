@@ -1,4 +1,5 @@
 import { gunzipSync } from 'node:zlib';
+import type { HttpExchange } from '@lic/interfaces';
 import { bodyTooLarge } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { StatusReport } from '@lic/protocol';
@@ -61,6 +62,27 @@ it.each([
   ['/api/v1/status', { origin: 'https://app.example.com' }, 204],
 ])('a stand-by answers OPTIONS %s %j with %i', async (target, headers, status) => {
   expect(await setUp().answer(target, { method: 'OPTIONS', headers })).toMatchObject({ status });
+});
+
+it.each<[string, Partial<HttpExchange>, number]>([
+  ['/', {}, 403],
+  ['/metrics', {}, 403],
+  ['/api/v1/status', {}, 403],
+  ['/api/v1/events', {}, 403],
+  ['/health', {}, 200],
+  ['/ready?control', {}, 503],
+  ['/', { method: 'OPTIONS' }, 200],
+  ['/health', { headers: { host: 'alias:7412', origin: 'http://other' } }, 403],
+  ['/metrics', { isEncrypted: true }, 200],
+  ['/metrics', { isConfidential: false }, 200],
+  ['/metrics', { headers: { host: 'alias:7412', 'x-forwarded-for': '192.0.2.2' } }, 403],
+])('at an alias, %s %j is answered with %i', async (target, request, status) => {
+  expect(await setUp().answer(target, { headers: { host: 'alias:7412' }, ...request })).toMatchObject({ status });
+});
+
+it("does not show the servers' addresses in a probe's answer at an alias", async () => {
+  const { headers } = await setUp().answer('/health', { headers: { host: 'alias:7412' } });
+  expect(headers['content-security-policy']).toMatch(/connect-src 'self'$/);
 });
 
 it('serves a page compressed, once, and lets it reach only the servers', async () => {

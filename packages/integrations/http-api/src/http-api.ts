@@ -50,7 +50,7 @@ function appOf(context: ApiContext, { version, metrics, hasProbes = true, assets
     ...verbRoutes(context),
   ];
   const app = new Hono<{ Bindings: Call }>();
-  app.use(browserHeaders(context.backend));
+  app.use(browserHeaders(context));
   for (const route of routes) {
     const handler: Handler<{ Bindings: Call }> = ({ env, req }) => route.answer(env, new URL(req.url).searchParams);
     app.on(route.method, route.path, handler);

@@ -1,6 +1,7 @@
 import { type HttpExchange, silentLogger } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import type { ApiAccess, ApiBackend, Caller } from '@lic/protocol/api';
+import { rightOfPage } from '@lic/protocol/internal/api';
 import { createVirtualWorld } from '@lic/testkit';
 import { httpApi } from './http-api.ts';
 
@@ -29,7 +30,7 @@ export function setUp(accept?: ApiBackend['accept']) {
   const backend: ApiBackend = {
     health: async () => ({ server: 'a', state: 'standby', isHealthy: true, isReady: true }),
     addresses: () => ['tls://a:7411', 'wss://a:7412', 'ws://a:7412', 'wss://b:443', 'ws://c:7412'],
-    rightOfPage: () => 'read',
+    rightOfPage: (origin, requested) => rightOfPage({ origin, requested }, { origins: ['https://app.example.com'] }),
     ...(accept && { accept }),
     release: (request) => void open.delete(request),
     async access(_address, secret, _tlsName, request) {

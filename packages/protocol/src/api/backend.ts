@@ -1,4 +1,4 @@
-import type { Connection, HttpHandler, Logger, Runtime } from '@lic/interfaces';
+import type { Connection, HttpHandler, Logger, RequestedHost, Runtime } from '@lic/interfaces';
 import type { AdminRequest } from '../client-messages.ts';
 import type { ServerState, StatusReport } from '../values.ts';
 import type { Caller } from './rows.ts';
@@ -32,8 +32,10 @@ export interface ApiBackend {
   health(): Promise<ServerHealth>;
   /** The addresses of all servers of the triad. */
   addresses(): readonly string[];
-  /** The permissions of a web page of this origin. */
-  rightOfPage(origin: string): 'none' | 'read' | 'administer';
+  /** The permissions of a request with this `Origin` header, or without one, to the host that it has asked for. */
+  rightOfPage(origin: string | undefined, requested?: RequestedHost): 'none' | 'read' | 'administer';
+  /** Tells a refused caller how to allow this origin. Default: by the key `origins` of the configuration. */
+  readonly howToAllow?: (origin: string) => string;
   /**
    * Authenticates a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, or with `BUSY` after
    * many wrong secrets. A backend with several servers chooses one by the connection's `tlsName`, and may count

@@ -32,11 +32,7 @@ export function createApiBackend(current: () => ApiParts): ApiBackend {
       };
     },
     addresses: () => current().roster.servers.flatMap(({ addresses }) => addresses),
-    rightOfPage(origin) {
-      const { pages } = current();
-      if (pages.mayAdminister(origin)) return 'administer';
-      return pages.mayConnect(origin) ? 'read' : 'none';
-    },
+    rightOfPage: (origin, requested) => current().pages.rightOf({ origin, requested }),
     async access(address, secret) {
       const server = current();
       const bearer = secret === undefined ? undefined : await server.administrators.bearer(address, secret);

@@ -1,6 +1,7 @@
 // No compiler checks the options of a program in JavaScript. No message quotes a value, since it may be secret.
 import { inWords, schemaProblems } from '@lic/core/internal';
 import { LicError, type Transport } from '@lic/interfaces';
+import { originExpected, originFrom } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import type { ServerOptions } from './server-options.ts';
 
@@ -78,7 +79,7 @@ const otherOptions = {
   incidents: withMethods('pending', 'onRecorded'),
   servers: z.array(z.object({ name: z.string(), addresses: texts })),
   usage: z.object({ fileSystem: anyObject, folder: z.string() }),
-  origins: texts,
+  origins: z.array(z.string().refine((text) => originFrom(text) !== undefined, originExpected)),
   failback: z.enum(['auto', 'sticky']),
   failbackAfterMs: notNegative.or(z.literal(Number.POSITIVE_INFINITY)),
   returnMsOfClient: notNegative,

@@ -120,8 +120,9 @@ export interface CommonServerOptions extends LimitedOptions {
    */
   readonly acceptsPlain?: boolean;
   /**
-   * Origins of the web pages that may connect, e.g. `https://app.example.com`. Default: all pages may connect, and only
-   * pages from the triad's own servers may make administrative requests. May be a getter: it is read each time.
+   * Origins of the web pages that may connect and administer, e.g. `https://app.example.com`. Their host names are also
+   * accepted in the `Host` header on ports without TLS. `*` admits every page and host, but not for administration.
+   * Default: only the pages of the triad's own servers. May be a getter: it is read each time.
    */
   readonly origins?: readonly string[] | undefined;
   /** Further notices of this server, and the free space of its disk. Called for each report. */

@@ -1,6 +1,8 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { Duplex } from 'node:stream';
+import { TLSSocket } from 'node:tls';
+import type { RemoteEnd } from '@lic/interfaces';
 import { limits as overloadLimits } from '@lic/overload';
 import { formatAddress } from '@lic/sockets';
 import { parseFromStream } from '@lic/sockets/internal/private-apis';
@@ -57,12 +59,14 @@ export function createWebSocketServer({
       request.refuse();
       return;
     }
-    if (refuseIfTruncated(request, proxied) || proxied?.upgrade(request) === false) return;
+    if (refuseIfTruncated(request, proxied)) return;
+    // The upgrade gives the socket the client's address, after which the proxy's headers no longer count.
+    const page = pageOf(request, proxied);
+    if (proxied?.upgrade(request) === false) return;
     webSockets.handleUpgrade(request, stream, head, (webSocket) => {
       request.upgraded();
       const connected = describe(request.socket);
-      const origin = originOf(request);
-      const remote = { ...connected.ends.remote, ...(origin === undefined ? {} : { origin }) };
+      const remote = { ...connected.ends.remote, ...page };
       onConnection(new WsConnection(webSocket, { ...connected, ends: { ...connected.ends, remote } }));
     });
   });
@@ -78,11 +82,21 @@ export function createWebSocketServer({
 const originCharsMax = 280;
 
 /**
- * The origin of the requesting page; undefined for a program. A value that no browser would send counts as a page
- * without an origin.
+ * Describes the requesting page. A browser always sends an origin with a WebSocket, so a request without one is from a
+ * program. A value that no browser would send counts as the origin `null`.
  */
-function originOf({ headers: { origin } }: IncomingMessage): string | undefined {
-  return origin !== undefined && origin.length > originCharsMax ? 'null' : origin;
+function pageOf(request: IncomingMessage, proxied: ServerOptions['proxied']): Pick<RemoteEnd, 'origin' | 'requested'> {
+  const { origin, host = '' } = request.headers;
+  if (origin === undefined) return {};
+  const sender = proxied?.senderOf(request);
+  return {
+    origin: origin.length > originCharsMax ? 'null' : origin,
+    requested: {
+      host: sender?.host ?? host,
+      isEncrypted: sender?.isEncrypted ?? request.socket instanceof TLSSocket,
+      isProxied: sender !== undefined,
+    },
+  };
 }
 
 /** Tells a person with a browser, or a health check, what this port is for. */

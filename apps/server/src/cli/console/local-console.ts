@@ -1,8 +1,8 @@
 import { sha256Hex } from '@lic/core';
 import { encodeBase64url, parseBySchema } from '@lic/core/internal';
-import { type HttpExchange, LicError, silentLogger } from '@lic/interfaces';
+import { LicError, silentLogger } from '@lic/interfaces';
 import type { ApiBackend, Caller, HttpApiFactory } from '@lic/protocol/api';
-import { callerSchema } from '@lic/protocol/internal/api';
+import { callerSchema, rightOfPage } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { ws } from '@lic/transport-ws';
 import type { TriadLink } from '../admin/triad-link.ts';
@@ -22,18 +22,8 @@ export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port:
   const caller = await callerAt(triad);
   const secret = encodeBase64url(runtime.random(32));
   const context = { runtime, logger: silentLogger };
-  const handle = http({ ...context, backend: backendOf(triad, secret) });
-  const onRequest = (exchange: HttpExchange): void => {
-    // Another web site could point its own host name at this address (DNS rebinding). Any port is accepted, since the
-    // port may be forwarded.
-    if (/^(127\.0\.0\.1|localhost)(:\d+)?$/.test(exchange.headers['host'] ?? '')) handle(exchange);
-    else {
-      exchange.begin(421, { connection: 'close' });
-      exchange.end();
-    }
-  };
   const listener = await ws()(context).listen(`ws://127.0.0.1:${port}`, {
-    onRequest,
+    onRequest: http({ ...context, backend: backendOf(triad, secret) }),
     onConnection: (connection) => connection.abort(),
   });
   const url = `${listener.address.replace('ws', 'http')}/#token=${secret}`;
@@ -56,7 +46,8 @@ function backendOf(triad: TriadLink, secret: string): ApiBackend {
         ),
       ),
     addresses: () => [],
-    rightOfPage: () => 'none',
+    rightOfPage: (origin, requested) => rightOfPage({ origin, requested }, {}),
+    howToAllow: () => 'Open the URL that `lic console` has printed.',
     async access(_address, sent = '') {
       // Hashes are compared so that the timing reveals nothing about the secret.
       if (sha256Hex(sent) !== sha256Hex(secret))

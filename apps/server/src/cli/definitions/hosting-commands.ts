@@ -32,6 +32,11 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--tls-key <file>', 'the private key for --tls-cert')
     .option('--http-listen <host:port>', 'the address on which to serve /health and /metrics')
     .option('--trusted-proxy <range>', 'a load balancer whose PROXY header is trusted (repeatable)', collect)
+    .option(
+      '--origin <origin>',
+      "a web page that may call the customers' HTTP API, such as https://portal.example.com (repeatable; default: only each customer's console)",
+      collect,
+    )
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
     .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
     .option(

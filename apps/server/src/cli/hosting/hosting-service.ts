@@ -23,7 +23,7 @@ import { tlsWithHttps } from './seats-port.ts';
 
 type AddressRanges = ReturnType<typeof rangesOf>;
 
-interface HostingSettings extends Pick<HostingOptions, 'usageKeepDays' | 'usageDailyBytes'> {
+interface HostingSettings extends Pick<HostingOptions, 'usageKeepDays' | 'usageDailyBytes' | 'origins'> {
   readonly officeUrl: string;
   readonly secret: HostingSecret;
   /** A directory, or a database's URL. */
@@ -74,6 +74,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
       reports,
       usageKeepDays,
       usageDailyBytes,
+      origins: settings.origins,
       version: productVersion,
     });
     opened.push(() => hosting.stop());

@@ -1,6 +1,7 @@
 import { checkedVendorUrl } from '@lic/client/internal';
 import { type HostingSecret, parseHostingSecret, pastedSecret } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
+import { originExpected, originFrom } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { isBindable } from '../../config/address.ts';
@@ -28,6 +29,7 @@ interface ServeOptions extends CertificateFiles {
   readonly listen: string;
   readonly httpListen?: string;
   readonly trustedProxy?: readonly string[];
+  readonly origin?: readonly string[];
   readonly metricsFrom?: readonly string[];
   readonly usageKeepDays?: number;
   readonly usageDailyMb?: number;
@@ -45,6 +47,7 @@ export async function serve(options: ServeOptions): Promise<number> {
     httpListen: options.httpListen === undefined ? undefined : checkedListen('--http-listen', options.httpListen),
     trustedProxies: options.trustedProxy && rangesOf('--trusted-proxy', options.trustedProxy),
     metricsReaders: options.metricsFrom && rangesOf('--metrics-from', options.metricsFrom),
+    origins: options.origin?.map(checkedOrigin),
     secret: await readSecret(options.secret),
     vendorTls: tls.listen && tls,
     data: options.data,
@@ -91,6 +94,12 @@ function officeUrlOf(text: string): string {
 function checkedListen(option: string, listen: string): string {
   if (isBindable(`tls://${listen}`)) return listen;
   throw usageError(`${option} must be HOST:PORT, such as 127.0.0.1:7443, not ${plain(listen)}.`);
+}
+
+function checkedOrigin(text: string): string {
+  const origin = originFrom(text);
+  if (origin !== undefined) return origin;
+  throw usageError(`--origin ${plain(text)}: ${originExpected}.`);
 }
 
 async function readSecret(path: string): Promise<HostingSecret> {

@@ -1,7 +1,8 @@
-import type { CloseReason, Connection, Frame, HttpExchange } from '@lic/interfaces';
+import type { CloseReason, Connection, Frame } from '@lic/interfaces';
+import { callerOf, type WebRequest } from '../access.ts';
 
 /** Who has sent a request. */
-type Sender = Pick<HttpExchange, 'address' | 'isEncrypted' | 'headers'> & { readonly hasRole: boolean };
+type Sender = WebRequest & { readonly address: string; readonly hasRole: boolean };
 
 /** The plug-in's end of the connection. */
 export interface ConnectionOwner {
@@ -21,11 +22,12 @@ export class RequestConnection implements Connection {
   readonly #ended: Promise<CloseReason>;
   #end: ((reason: CloseReason) => void) | undefined;
 
-  constructor({ address, isEncrypted, headers: { origin }, hasRole }: Sender, owner: ConnectionOwner) {
+  constructor(sender: Sender, owner: ConnectionOwner) {
+    const { address, isEncrypted, headers, hasRole } = sender;
     const host = address.includes(':') ? `[${address}]` : address;
     this.remote = {
       address: `${isEncrypted ? 'https' : 'http'}://${host}`,
-      ...(origin !== undefined && { origin }),
+      ...(headers['origin'] !== undefined && callerOf(sender)),
       ...(hasRole && { hasRole }),
     };
     this.#owner = owner;

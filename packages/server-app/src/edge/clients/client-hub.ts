@@ -2,12 +2,13 @@ import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces
 import { AddressRateLimiter, InboxGroup, type InboxPolicy, limits, MemoryLimit } from '@lic/overload';
 import { DenialThrottleGroup } from '@lic/overload/internal';
 import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol/internal';
+import { pageRefusal } from '@lic/protocol/internal/api';
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
 import type { RelayedBy } from './client-link.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, HubLink, type HubLinkParts, type UnreadAnswers } from './hub-link.ts';
 import { Notifications } from './notifications.ts';
-import { errorReply, originRefused } from './refusals.ts';
+import { errorReply } from './refusals.ts';
 import type { WebPages } from './web-pages.ts';
 
 export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 'servesSessions'> {
@@ -17,7 +18,7 @@ export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 's
   readonly limits: LimitedOptions;
   /** The key under which a client's address counts in the limits of one address. */
   readonly limitKeyOf: (address: string) => string;
-  readonly pages: Pick<WebPages, 'mayConnect' | 'mayAdminister'>;
+  readonly pages: WebPages;
   readonly counts: Pick<ConnectionCounts, 'opened' | 'closed'>;
   /** Takes a connection of another server, which begins with a binary frame. */
   acceptPeer(connection: Connection, firstFrame: Uint8Array): void;
@@ -85,10 +86,15 @@ export class ClientHub {
 
   /** Takes over an accepted connection. */
   accept(connection: Connection): void {
-    const { origin } = connection.remote;
-    if (origin !== undefined && !this.#parts.pages.mayConnect(origin)) {
-      this.#parts.logger.warn('rejected a request from a web page', { origin, remote: connection.remote.address });
-      connection.send(encodeServerMessage(errorReply('ORIGIN_REFUSED', originRefused(origin))));
+    const { remote } = connection;
+    if (remote.origin !== undefined && this.#parts.pages.rightOf(remote) === 'none') {
+      const reason = pageRefusal(remote);
+      this.#parts.logger.warn('rejected a request from a web page', {
+        origin: remote.origin,
+        remote: remote.address,
+        reason,
+      });
+      connection.send(encodeServerMessage(errorReply('ORIGIN_REFUSED', reason)));
       connection.close();
       return;
     }

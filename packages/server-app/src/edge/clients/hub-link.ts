@@ -18,10 +18,11 @@ import {
   type ServerMessage,
   senderOfLong,
 } from '@lic/protocol/internal';
+import { pageRefusal } from '@lic/protocol/internal/api';
 import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './client-link.ts';
 import { hostOf } from './host-of.ts';
 import type { Notifications } from './notifications.ts';
-import { errorReply, originRefused, wrongToken } from './refusals.ts';
+import { errorReply, wrongToken } from './refusals.ts';
 import { RelayWindow } from './relay-window.ts';
 import type { WebPages } from './web-pages.ts';
 
@@ -60,7 +61,7 @@ export interface HubLinkParts {
   readonly inboxes: InboxGroup;
   readonly denials: DenialThrottleGroup;
   readonly unread: UnreadAnswers;
-  readonly pages: Pick<WebPages, 'mayAdminister'>;
+  readonly pages: WebPages;
   readonly limitKeyOf: (address: string) => string;
   /** Called once the connection has ended, and all its messages were handled. */
   readonly onEnd: (link: HubLink, reason: CloseReason) => void;
@@ -293,11 +294,11 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
   }
 
   get #mayAdminister(): boolean {
-    return this.origin === undefined || this.#parts.pages.mayAdminister(this.origin);
+    return this.origin === undefined || this.#parts.pages.rightOf(this.#connection.remote) === 'administer';
   }
 
   #refusePage(facts: object): undefined {
-    return this.#refuse('ORIGIN_REFUSED', originRefused(this.origin ?? ''), facts);
+    return this.#refuse('ORIGIN_REFUSED', pageRefusal(this.#connection.remote), facts);
   }
 
   async #greet(hello: HelloMessage): Promise<void> {

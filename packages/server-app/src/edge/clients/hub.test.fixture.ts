@@ -114,7 +114,7 @@ export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) 
       logger: silentLogger,
       limits,
       limitKeyOf,
-      pages: { mayConnect: () => true, mayAdminister: () => true },
+      pages: { rightOf: () => 'administer' },
       counts,
       isStormExpected: () => false,
       servesSessions: () => true,

@@ -15,11 +15,6 @@ export function errorReply(
 export const wrongToken =
   "The secret is not valid for any administrator, or has expired. If you were signed in, sign in again. Alternatively, use the admin.token file from this server's data directory.";
 
-/** The text of `ORIGIN_REFUSED`. */
-export function originRefused(origin: string): string {
-  return `Requests from the web origin ${origin} are not allowed. Add the origin to \`origins\` in the server configuration.`;
-}
-
 const consensusTexts: Readonly<Record<string, string>> = {
   NOT_IN_CONTROL: 'This server is not the leader. Send the request to the current leader.',
   NO_QUORUM: 'There is no quorum. New seats cannot be granted, but existing checkouts are kept.',

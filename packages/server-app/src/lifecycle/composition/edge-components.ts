@@ -4,7 +4,7 @@ import type { SupervisorHandle } from '../../cluster/replica/restart-request.ts'
 import { ClientDetour } from '../../cluster/rivals/client-detour.ts';
 import { ClientHub } from '../../edge/clients/client-hub.ts';
 import { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
-import { WebPages } from '../../edge/clients/web-pages.ts';
+import { webPagesOf } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
 import { ClientRouter } from '../routing/client-router.ts';
 import { receiveMessage } from '../routing/receive-message.ts';
@@ -48,7 +48,7 @@ export function composeEdge(
     ...context,
   });
   const receiver = { admission: behaviour.admission(ledger), relayWatch, router };
-  const pages = new WebPages(options, roster);
+  const pages = webPagesOf(options, roster);
   const hub = new ClientHub({
     limits: options,
     pages,

@@ -55,6 +55,8 @@ export interface CustomerServerOptions {
   /** Sums up the usage record. Default: requests for reports fail with `NO_USAGE_RECORD`. */
   readonly reports?: Pick<HostedReports, 'open'> | undefined;
   readonly dailyUsage?: DailyUsageOptions | undefined;
+  /** The web pages that may connect, as for `createServer`. */
+  readonly origins?: readonly string[] | undefined;
   /** Lets the process delete old usage files, until the server calls the returned function. */
   readonly joinRetention?: ((deleteOld: DeleteOldUsage) => () => Promise<void>) | undefined;
   /** The highest ledger version that the server may use at its start. Default: the highest that it knows. */

@@ -33,6 +33,7 @@ export function createHostedServer(options: CustomerServerOptions, parts: Hosted
     host,
     transports: [() => transport],
     listen: [inProcessAddress],
+    origins: options.origins,
     // The process answers HTTP for all customers, and needs only the backend.
     http: ({ backend }) => {
       onBackend(backend);

@@ -48,6 +48,7 @@ async function setUp() {
       logger: silentLogger,
       storage: { ...memory, take },
       secret: secretOf(1),
+      origins: ['https://portal.acme.example'],
       sendPull: () => world.delay.wait().then(() => answer),
     }),
   );
@@ -59,6 +60,7 @@ async function setUp() {
   return {
     world,
     hosting,
+    backend,
     answer,
     depose: () => depose(),
     enter: (secret: string, request?: object, address = '10.0.0.1') =>
@@ -101,6 +103,14 @@ async function stream(world: TestCustomer, access: ApiAccess): Promise<number> {
   }
   return world.runtime.monotonic() - beganMs;
 }
+
+it("serves a customer's own console and the vendor's listed pages, and no other page", async () => {
+  const { backend } = await setUp();
+  const host = `${label}.seats.acme.example`;
+  const pages = [`https://${host}`, 'https://portal.acme.example', `https://${labelOf(2)}.seats.acme.example`];
+  const rights = pages.map((origin) => backend.rightOfPage(origin, { host, isEncrypted: true, isProxied: false }));
+  expect(rights).toEqual(['administer', 'administer', 'none']);
+});
 
 it('wakes no server for wrong secrets, delays their answers, and still admits the right one at once', async () => {
   const { world, enter, metric } = await setUp();

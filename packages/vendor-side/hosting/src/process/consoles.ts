@@ -1,8 +1,17 @@
 import { labelOfTlsName } from '@lic/core/internal';
-import { type HttpExchange, type HttpHandler, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import {
+  type HttpExchange,
+  type HttpHandler,
+  isLicError,
+  LicError,
+  type Logger,
+  type RequestedHost,
+  type Runtime,
+} from '@lic/interfaces';
 import { KeyedCounter, MemoryLimit } from '@lic/overload';
 import { networkOf } from '@lic/overload/internal';
 import type { ApiAccess, ApiBackend, HttpApiFactory } from '@lic/protocol/api';
+import { type PageRight, rightOfPage } from '@lic/protocol/internal/api';
 import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
@@ -12,6 +21,7 @@ import { refusalError } from './refusals.ts';
 interface ConsolesParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
+  readonly origins?: readonly string[] | undefined;
   readonly isStopping: () => boolean;
   readonly customerOf: (label: string) => HostedCustomer;
   /** Runs the work when the customer's turn to wake has come. */
@@ -76,9 +86,13 @@ class ConsolesBackend implements ApiBackend {
     return [];
   }
 
-  /** A console's own page needs no right, and the page of another customer has none. */
-  rightOfPage(): 'none' {
-    return 'none';
+  /** Each console has a host of its own, so the page of another customer is a stranger. */
+  rightOfPage(origin: string | undefined, requested?: RequestedHost): PageRight {
+    return rightOfPage({ origin, requested }, { origins: this.#parts.origins });
+  }
+
+  howToAllow(origin: string): string {
+    return `The vendor can allow it with this option of \`lic hosting serve\`: --origin ${JSON.stringify(origin)}`;
   }
 
   countUnread(bytes: number, abort: () => void): () => void {

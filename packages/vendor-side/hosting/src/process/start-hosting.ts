@@ -40,6 +40,8 @@ export interface HostingOptions {
   readonly usageKeepDays?: number | undefined;
   /** What a usage record may gain in a day, besides the share of its seats, before requests are slowed. Default: 50 MB. */
   readonly usageDailyBytes?: number | undefined;
+  /** Origins of the web pages that may call every customer's HTTP API, besides that customer's console. Default: none. */
+  readonly origins?: readonly string[] | undefined;
   /** Starts one customer's server. Default: the license server. */
   readonly startServer?: HostedCustomerParts['startServer'];
 }
@@ -74,7 +76,7 @@ export interface Hosting extends AsyncDisposable {
 
 /** Starts a hosting process, which runs a customer's license server from its first connection until it is idle. */
 export async function startHosting(options: HostingOptions): Promise<Hosting> {
-  const { logger, storage, secret, sendPull, version } = options;
+  const { logger, storage, secret, sendPull, version, origins } = options;
   const { sharing } = storage;
   const checkedRuntime = sharing === undefined ? options.runtime : withNow(options.runtime, () => sharing.now());
   const clock = await ProcessClock.open(storage, { runtime: checkedRuntime, logger });
@@ -137,6 +139,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       reports,
       load,
       dailyUsage,
+      origins,
       joinRetention: retention && ((deleteOld) => retention.register(label, deleteOld)),
     });
     load.serverStarted(label, server.sessions);
@@ -196,6 +199,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       serveConsoles(http, {
         runtime,
         logger,
+        origins,
         isStopping: () => stopped !== undefined,
         customerOf,
         inTurn: (label, work) => inTurn(label, 'newClient', work),
