@@ -46,7 +46,7 @@ describe('a test server, while the test fakes clocks and timers', () => {
     const answer = once(page, 'message');
     await once(page, 'open');
     page.send(JSON.stringify({ t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'page' }));
-    expect(JSON.parse(String(await answer))).toMatchObject({ t: 'welcome' });
+    expect(JSON.parse(String((await answer)[0]))).toMatchObject({ t: 'welcome' });
     page.terminate();
   });
 
