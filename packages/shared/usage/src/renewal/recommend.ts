@@ -177,7 +177,8 @@ function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted,
       ? `${now} Only ${present.short} would have waited or been denied, which may be due to chance.`
       : now;
   const parts = partsText(unitOf(kind), sizing);
-  const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them.` : '';
+  const rest = `which leaves ${proposed.seats.toLocaleString('en-US')} to license`;
+  const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them, ${rest}.` : '';
   if (sizing.range !== undefined) return `${now} ${parts}${less}`;
   const who = proposed.people === 0 ? 'no one' : peopleText(proposed.people);
   const waiting = proposed.waitedMs === 0 ? '' : `, with ${hoursText(proposed.waitedMs)} of waiting in total`;
@@ -193,11 +194,13 @@ function partsText(unit: string, { target, needed, growth, margin, range }: Sizi
 }
 
 /** Says which part of the advice is a guess. */
-function rangeText({ kind, peak, waited, denied }: Counted, { range }: Sizing): string {
+function rangeText({ kind, peak, waited, denied, overdraft }: Counted, { range }: Sizing): string {
   if (range === undefined) return '';
   const { low, high, unclearRetries } = range;
   const sources = [denied.capacity.times > 0 && 'denials', waited.times > 0 && 'waits'].filter(Boolean).join(' and ');
-  const text = ` Demand above ${countText(peak, unitOf(kind))} is estimated from ${sources}, so the right count may be ${low} to ${high}.`;
+  // The need that precedes this sentence includes the overdraft, and the range does not.
+  const count = overdraft ? 'count to license' : 'count';
+  const text = ` Demand above ${countText(peak, unitOf(kind))} is estimated from ${sources}, so the right ${count} may be ${low} to ${high}.`;
   if (unclearRetries === 0) return text;
   return `${text} Repeated denials (${unclearRetries.toLocaleString('en-US')}) count as retries, but may be separate jobs on one host. Let jobs queue to tell them apart.`;
 }
