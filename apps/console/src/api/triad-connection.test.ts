@@ -5,7 +5,7 @@ import { connectionLimits, TriadConnection } from './triad-connection.ts';
 
 // The tests in labs/e2e/src/console have real servers. These are for the failures that are hard to arrange there.
 
-const { silenceMs, withoutQuorumMs } = connectionLimits;
+const { silenceMs, withoutQuorumMs, handoverMs } = connectionLimits;
 
 function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: object, refusal?: object) {
   const world = createVirtualWorld({ seed: 1 });
@@ -13,6 +13,8 @@ function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: objec
   const servers = origins.map((origin) => ({
     origin,
     quorum: true,
+    states: ['standby', 'standby', 'standby'],
+    everyMs: 1_000,
     isSilent: false,
     isClosing: false,
     knowsToken: true,
@@ -28,10 +30,9 @@ function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: objec
         const send = () => {
           if (signal?.aborted || server.isSilent) return;
           if (server.isClosing) return controller.close();
-          controller.enqueue(
-            new TextEncoder().encode(`event: status\ndata: {"quorum":${server.quorum},"pools":[]}\n\n`),
-          );
-          clock.setTimer(1_000, send);
+          const report = { quorum: server.quorum, servers: server.states.map((state) => ({ state })), pools: [] };
+          controller.enqueue(new TextEncoder().encode(`event: status\ndata: ${JSON.stringify(report)}\n\n`));
+          clock.setTimer(server.everyMs, send);
         };
         send();
       },
@@ -71,6 +72,34 @@ it('stays with its server through an election', async () => {
   first.quorum = true;
   await world.run({ forMs: 10 * withoutQuorumMs });
   expect(connection.current.me.server).toBe('https://a');
+});
+
+it.each([
+  ['a handover', ['standby', 'candidate', 'standby'], handoverMs - 1_000, false],
+  ['the handover of a server that stops', ['standby', 'unreachable', 'candidate'], handoverMs - 1_000, false],
+  ['an election that does not end', ['standby', 'candidate', 'standby'], handoverMs + 1_000, true],
+  ['the first report of two lost servers', ['candidate', 'unreachable', 'unreachable'], 1_000, true],
+  ['the first report of a server that is cut off', ['isolated', 'unreachable', 'unreachable'], 1_000, true],
+])('shows a lost quorum only if it is one: %s', async (_, states, forMs, isShown) => {
+  const { world, connection, first } = setUp();
+  const shown: unknown[] = [];
+  connection.status.subscribe((status) => shown.push(status?.quorum));
+  connection.start();
+  await world.run({ forMs: 500 });
+  Object.assign(first, { quorum: false, states });
+  await world.run({ forMs });
+  first.quorum = true;
+  await world.run({ forMs: 2 * handoverMs });
+  expect([shown.includes(false), shown.at(-1)]).toEqual([isShown, true]);
+});
+
+it('shows no lost quorum if the report after a handover is late', async () => {
+  const { world, connection, first } = setUp();
+  connection.start();
+  await world.run({ forMs: 500 });
+  Object.assign(first, { quorum: false, everyMs: handoverMs + 1_500 });
+  await world.run({ forMs: handoverMs + 1_000 });
+  expect(connection.status.value?.quorum).toBe(true);
 });
 
 it('marks its report as old soon after all servers stop responding', async () => {

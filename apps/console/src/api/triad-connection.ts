@@ -4,6 +4,7 @@ import type { ControlRequest } from '@lic/protocol';
 import { batch, computed, signal } from '@preact/signals';
 import type { OutcomeOf } from './admin-results.ts';
 import { Endpoint, type Fetch } from './endpoint.ts';
+import { isBetweenLeaders } from './handover.ts';
 import { withChangedPools } from './pools.ts';
 
 export const connectionLimits = {
@@ -11,6 +12,8 @@ export const connectionLimits = {
   silenceMs: 6_000,
   /** A server without a quorum may be the only one that is cut off, so the others are asked after this time. */
   withoutQuorumMs: 5_000,
+  /** A change of the leader is shown as a loss of the quorum only if it takes longer than this. */
+  handoverMs: 3_000,
   /** The pause before the next server is tried. */
   nextServerMs: 100,
   /** The pause once all servers have failed. */
@@ -50,7 +53,7 @@ export interface ConnectionOptions {
 
 /** Follows the event stream of one server of the triad, and switches to another when that server is lost or cut off. */
 export class TriadConnection {
-  /** The latest report. It stays while no server answers. */
+  /** The latest report. It stays while no server answers, and during a handover. */
   readonly status = signal<StatusEvent | undefined>(undefined);
   /**
    * Changes when a list may have changed, that is, with each log entry. Reports change more often, because they include
@@ -73,6 +76,10 @@ export class TriadConnection {
   readonly #refusing = new Set<string>();
   #attempt: AbortController | undefined;
   #pause: Timer | undefined;
+  /** The latest report, also if it is held back. */
+  #report: StatusEvent | undefined;
+  /** Set while reports are held back. */
+  #heldSinceMs: number | undefined;
   #failures = 0;
   #lastMessageMs: number | undefined;
 
@@ -152,7 +159,7 @@ export class TriadConnection {
   #forget(): void {
     this.#lastMessageMs = undefined;
     batch(() => {
-      this.status.value = undefined;
+      this.#show(undefined);
       this.session.value = undefined;
       this.outage.value = undefined;
     });
@@ -180,7 +187,9 @@ export class TriadConnection {
         this.#lastMessageMs = clock.now();
         for (const { event, data } of events)
           if (event === 'status' || event === 'change') this.#take(session, event, JSON.parse(data) as StatusEvent);
-        if (this.status.value?.quorum === false && session.me.origins.length > 1)
+        // Only a message shows that there is still no leader: a busy server may be late with the next report.
+        if (clock.now() - (this.#heldSinceMs ?? Infinity) >= connectionLimits.handoverMs) this.#show(this.#report);
+        if (this.#report?.quorum === false && session.me.origins.length > 1)
           withoutQuorum ??= leaveIn(connectionLimits.withoutQuorumMs);
         else {
           withoutQuorum?.cancel();
@@ -220,16 +229,29 @@ export class TriadConnection {
   }
 
   #take(session: Session, event: 'status' | 'change', report: StatusEvent): void {
-    const pools = event === 'status' ? report.pools : withChangedPools(this.status.value?.pools ?? [], report.pools);
-    const isQuorumBack = report.quorum && (this.status.value?.quorum === false || this.outage.value !== undefined);
+    const pools = event === 'status' ? report.pools : withChangedPools(this.#report?.pools ?? [], report.pools);
+    const isQuorumBack = report.quorum && (this.#report?.quorum === false || this.outage.value !== undefined);
+    const wasServing = this.status.value?.quorum === true && this.outage.value === undefined;
     this.#failures = 0;
     batch(() => {
-      this.status.value = { ...report, pools };
+      if (wasServing && isBetweenLeaders(report)) this.#holdBack({ ...report, pools });
+      else this.#show({ ...report, pools });
       this.session.value = session;
       this.outage.value = undefined;
     });
     // A restarted server knows no administrators until it has a quorum.
     if (isQuorumBack && this.#refusing.size > 0) this.setToken(this.token.value);
+  }
+
+  #holdBack(report: StatusEvent): void {
+    this.#report = report;
+    this.#heldSinceMs ??= this.#options.clock.now();
+  }
+
+  #show(report: StatusEvent | undefined): void {
+    this.#heldSinceMs = undefined;
+    this.#report = report;
+    this.status.value = report;
   }
 
   #tryNext(attempt: AbortController, error: unknown): void {

@@ -148,7 +148,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
 
   it('name a user, and return a borrow', async () => {
     await using tab = await signedIn('holders?feature=sketch');
-    await tab.confirm('Assign a seat of sketch', 'nils');
+    await tab.confirm('Assign a seat of sketch 3.0', 'nils');
     await tab.row('Named users of 3.0', 'nils').waitFor();
     await tab.confirm('Free the seat of nils');
     await tab.row('Named users of 3.0', 'nils').waitFor({ state: 'detached' });
@@ -169,8 +169,12 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
       await tab.page.keyboard.press('Escape');
       await tab.confirm(`Transfer control to ${name}`);
     };
+    await tab.page.evaluate(`new MutationObserver(() => {
+      if (document.body.textContent.includes('No quorum')) document.body.dataset.hadNoQuorum = '';
+    }).observe(document.body, { subtree: true, childList: true, characterData: true })`);
     await vi.waitFor(transfer, { timeout: 60_000, interval: 500 });
     await tab.card(name).getByText('In control', { exact: true }).waitFor();
+    expect(await tab.page.locator('[data-had-no-quorum]').count()).toBe(0);
     await tab.go('Audit');
     expect(await textOf(tab.row('Administrative actions', `transferred control to server ${name}`))).toContain('olga');
   });
