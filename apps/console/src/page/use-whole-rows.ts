@@ -8,16 +8,22 @@ export function useWholeRows(scroller: HTMLElement | null, isScrolling: boolean)
   useLayoutEffect(() => {
     if (scroller === null) return;
     if (!isScrolling) return void scroller.style.removeProperty('height');
+    padForHeader(scroller);
     // A change of height would move the page while the user scrolls.
     if (scroller.scrollTop < scrolledPxMin) fit(scroller);
     const listening = new AbortController();
+    addEventListener('resize', () => padForHeader(scroller), listening);
     addEventListener('resize', () => fit(scroller), listening);
     return () => listening.abort();
   });
 }
 
-function fit(scroller: HTMLElement): void {
+/** Rows snap to the lower edge of the header, which takes several lines on a narrow screen. */
+function padForHeader(scroller: HTMLElement): void {
   scroller.style.scrollPaddingTop = `${scroller.querySelector('thead')?.offsetHeight ?? 0}px`;
+}
+
+function fit(scroller: HTMLElement): void {
   const scrollbarPx = scroller.offsetHeight - scroller.clientHeight;
   const roomPx = Number.parseFloat(getComputedStyle(scroller).maxHeight) - scrollbarPx;
   const { top } = scroller.getBoundingClientRect();
