@@ -2,6 +2,7 @@
 
 export { actionText, describeActions, refusedVerb } from './api/action-text.ts';
 export { adviceDetails, adviceSentence } from './api/advice-texts.ts';
+export { advisedActions, type FeatureFilter, filterFeatures } from './api/feature-filter.ts';
 export { describeForming } from './api/forming.ts';
 export { anyOrigin, originExpected, originFrom } from './api/origin.ts';
 export { pageRefusal } from './api/page-refusal.ts';

@@ -1,5 +1,6 @@
 import { monthPattern } from '@lic/core/internal';
 import * as z from 'zod';
+import { advisedActions } from './api/feature-filter.ts';
 import { protocolLimits } from './limits.ts';
 import { nameSchema } from './values.ts';
 
@@ -15,6 +16,8 @@ export const queryLimits = {
   /** The maximum number of steps in a curve. */
   stepsMax: 2_000,
   stepsDefault: 700,
+  /** The maximum number of conditions on the rows of a table. */
+  conditionsMax: 8,
 } as const;
 
 /** When the list of grants calls a holder idle or silent. A client is also silent after half of its lease. */
@@ -96,6 +99,17 @@ export const summaryTables = [
   'longHolds',
 ] as const;
 export type SummaryTable = (typeof summaryTables)[number];
+
+/** The fields that select rows of a table. Unlike those of a summary, they don't change any figure. */
+export const tableFilter = {
+  q: page.q.describe('`features` only: words that must all occur in the name, version or pool; case-insensitive'),
+  advised: z.enum(advisedActions).optional().describe('`features` only: rows with this advice'),
+  where: z
+    .array(z.string().max(512).regex(/^\w+=/, 'expected COLUMN=VALUE, such as version=12.0'))
+    .max(queryLimits.conditionsMax)
+    .optional()
+    .describe('only rows that have all these values, each given as `COLUMN=VALUE`'),
+};
 
 // Each description is the verb's row in docs/reference/administration-requests.md, and `role` is what its sender
 // needs. With `isPublic`, callers without a role are answered too, with the fields that the server declares as public.
@@ -196,6 +210,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       verb: z.literal('usageTable'),
       table: z.enum(summaryTables),
       ...selection,
+      ...tableFilter,
       after: z
         .string()
         .regex(/^\d{1,15}-[0-9a-f]{16}-\d{1,10}$/, 'expected the `next` of an earlier page')

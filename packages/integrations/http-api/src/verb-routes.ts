@@ -12,6 +12,7 @@ import {
   protocolLimits,
   rolesFor,
   summaryTables,
+  tableFilter,
 } from '@lic/protocol/internal';
 import { resultSchemaOf, tablePageSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
@@ -83,6 +84,7 @@ function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): R
 function csvRoute(backend: ApiBackend, summary: Route, summaryInput: z.ZodObject): Route {
   const input = summaryInput.extend({
     table: z.enum(summaryTables).default('pools').describe('`heat` requires `feature`'),
+    ...tableFilter,
   });
   return {
     ...summary,

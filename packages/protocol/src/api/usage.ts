@@ -269,6 +269,7 @@ export const usageCurveSchema = z.object({
         version: z.string(),
         kind: z.enum(featureKinds),
         pool: z.string().optional().describe('`covered`: the suite or token pool, which has its own curve'),
+        poolVersion: z.string().optional().describe('the version of `pool`'),
         peak: steps.describe('the most seats or tokens in use; `metered`: the units used in the license period so far'),
         mean: z.array(z.number()),
         licensed: z.array(licensed).describe('the highest licensed count; null: uncounted'),

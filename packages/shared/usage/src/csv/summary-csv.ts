@@ -11,6 +11,12 @@ interface Table {
   rows(usage: Usage): readonly Row[];
 }
 
+/** Selects the rows in which a column has this value, before any quoting. An empty value selects empty cells. */
+export interface Condition {
+  readonly column: string;
+  readonly value: string;
+}
+
 const weekdays = ['Monday', 'Tuesday', 'Wednesday', 'Thursday', 'Friday', 'Saturday', 'Sunday'];
 const use = 'peak peakAt fullMs seatMs denied';
 
@@ -22,13 +28,16 @@ const tables: Readonly<Record<SummaryTable, Table>> = {
   },
   pools: { columns: `feature version seats ${use} fullHours seatHours`, rows: ({ pools }) => pools },
   periods: {
-    columns: `feature version period ${use} fullHours seatHours licensed units pool`,
+    columns: `feature version period ${use} fullHours seatHours licensed units pool poolVersion`,
     rows: (usage) =>
       usage.features.flatMap(({ periods = [], feature, version, pool }) =>
-        periods.map((one) => ({ feature, version, pool: pool?.feature, ...one })),
+        periods.map((one) => ({ feature, version, pool: pool?.feature, poolVersion: pool?.version, ...one })),
       ),
   },
-  heat: { columns: 'feature version weekday hour mean peak', rows: (usage) => usage.features.flatMap(hoursOf) },
+  heat: {
+    columns: 'feature version weekday hour mean peak pool poolVersion',
+    rows: (usage) => usage.features.flatMap(hoursOf),
+  },
   users: {
     columns: 'feature user hosts grants seatMs longestMs seatHours longestHours units pool',
     rows: ({ users }) => users,
@@ -50,8 +59,10 @@ const tables: Readonly<Record<SummaryTable, Table>> = {
 export const summaryColumns = (table: SummaryTable): string[] => tables[table].columns.split(' ');
 
 /** The lines of a table, the header first. It begins with a byte order mark, which Excel needs to recognise UTF-8. */
-export const summaryLines = (usage: Usage, table: SummaryTable): string[] =>
-  linesOf(summaryColumns(table), tables[table].rows(usage));
+export function summaryLines(usage: Usage, table: SummaryTable, conditions: readonly Condition[] = []): string[] {
+  const isSelected = (row: Row) => conditions.every(({ column, value }) => String(cellOf(row, column) ?? '') === value);
+  return linesOf(summaryColumns(table), tables[table].rows(usage).filter(isSelected));
+}
 
 /** One table of a summary as CSV, with a byte order mark. */
 export const summaryCsv = (usage: Usage, table: SummaryTable): string => summaryLines(usage, table).join('');
@@ -70,17 +81,16 @@ export function curveCsv({ from, stepMs, curves }: UsageCurve): string {
 }
 
 function linesOf(columns: readonly string[], rows: readonly Row[]): string[] {
-  const fields = columns.map((name) => name.replace(/Hours$/, 'Ms'));
-  const lineOf = (row: Row) =>
-    csvRow(
-      fields.map((field, at) => {
-        const value = row[field];
-        if (typeof value !== 'number') return typeof value === 'object' ? undefined : value;
-        if (field !== columns[at]) return Math.round(value / 360) / 10_000;
-        return field.endsWith('Ms') ? Math.round(value) : value;
-      }),
-    );
+  const lineOf = (row: Row) => csvRow(columns.map((column) => cellOf(row, column)));
   return [`\uFEFF${csvRow(columns)}`, ...rows.map(lineOf)];
+}
+
+function cellOf(row: Row, column: string): CsvValue {
+  const isHours = column.endsWith('Hours');
+  const value = row[isHours ? column.replace(/Hours$/, 'Ms') : column];
+  if (typeof value !== 'number') return typeof value === 'object' ? undefined : value;
+  if (isHours) return Math.round(value / 360) / 10_000;
+  return column.endsWith('Ms') ? Math.round(value) : value;
 }
 
 const amountOf = (cents: number | undefined) => (cents === undefined ? undefined : cents / 100);
@@ -130,7 +140,7 @@ function costRows(costs: Costs | undefined, payer: 'group' | 'project'): Row[] {
   return [...used, ...unused].map((row) => ({ ...row, currency: costs.currency }));
 }
 
-function hoursOf({ feature, version, heat }: FeatureUse): Row[] {
+function hoursOf({ feature, version, pool, heat }: FeatureUse): Row[] {
   return (heat?.mean ?? []).flatMap((hours, day) =>
     hours.map((mean, hour) => ({
       feature,
@@ -139,6 +149,8 @@ function hoursOf({ feature, version, heat }: FeatureUse): Row[] {
       hour,
       mean,
       peak: heat?.peak[day]?.[hour],
+      pool: pool?.feature,
+      poolVersion: pool?.version,
     })),
   );
 }

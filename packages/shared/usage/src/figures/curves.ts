@@ -61,7 +61,8 @@ export function curveOf({ id, kind, totals }: Row, steps: Steps): UsageCurve['cu
     (step: number) => Math.min(fromMs + (step + 1) * stepMs, toMs),
   ];
   return {
-    ...{ feature: id.feature, version: id.version, kind, ...(id.pool && { pool: id.pool.feature }), peak },
+    ...{ feature: id.feature, version: id.version, kind, peak },
+    ...(id.pool && { pool: id.pool.feature, poolVersion: id.pool.version }),
     mean: levelMs.map((ms, step) => meanOf(ms, endOf(step) - startOf(step), peak[step]!)),
     licensed: peak.map((_, step) => highestCount(totals.counts, startOf(step), endOf(step))),
     ...{ queued, denied, units },

@@ -1,7 +1,9 @@
 import { sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import type { SummaryTable } from '@lic/protocol';
 import type { TablePage, Usage } from '@lic/protocol/api';
-import { summaryLines } from '../csv/summary-csv.ts';
+import { filterFeatures } from '@lic/protocol/internal/api';
+import { type Condition, summaryColumns, summaryLines } from '../csv/summary-csv.ts';
 import type { SummaryQuery, TableQuery } from './usage-reader.ts';
 
 /** A page passes through the server's event loop, so it must stay small. It ends with the line that reaches this. */
@@ -51,11 +53,14 @@ export class TablePages {
     throw new LicError('USAGE_RECORD_UNREADABLE', 'The usage data changed during the export. Start the export again.');
   }
 
-  async #table({ table, ...query }: TableQuery): Promise<Table> {
+  async #table({ table, q, advised, where, ...query }: TableQuery): Promise<Table> {
     if (table === 'heat' && query.feature === undefined)
       throw new LicError('BAD_MESSAGE', 'The table "heat" requires exactly one "feature".', {
         details: { path: 'feature' },
       });
+    if (table !== 'features' && (q ?? advised) !== undefined)
+      throw new LicError('BAD_MESSAGE', 'Only the table "features" can be filtered by "q" or "advised".');
+    const conditions = (where ?? []).map((text) => conditionOf(text, table));
     const usage = await this.#summary({ ...query, isWhole: true, ...(table === 'periods' && { detail: 'all' }) });
     if (usage.cut)
       throw new LicError(
@@ -67,9 +72,21 @@ export class TablePages {
         'BAD_MESSAGE',
         `The table "${table}" requires prices in the policy, and can't be filtered by "user" or "group".`,
       );
-    const lines = summaryLines(usage, table);
+    const lines = summaryLines(
+      { ...usage, features: filterFeatures(usage.features, { q, advised }) },
+      table,
+      conditions,
+    );
     const text = lines.join('');
     const id = `${Date.parse(usage.to ?? '')}-${sha256Hex(text).slice(0, 16)}`;
     return { lines, bytes: new TextEncoder().encode(text).length, id };
   }
+}
+
+function conditionOf(text: string, table: SummaryTable): Condition {
+  const column = text.slice(0, text.indexOf('='));
+  const columns = summaryColumns(table);
+  if (columns.includes(column)) return { column, value: text.slice(column.length + 1) };
+  const message = `The table "${table}" has no column "${column}". Its columns are ${columns.join(', ')}.`;
+  throw new LicError('BAD_MESSAGE', message, { details: { path: 'where' } });
 }
