@@ -60,7 +60,7 @@ export function Person({ user, host }: { readonly user: string; readonly host: s
 export function Feature({
   feature,
   version,
-  href = linkTo('feature', { name: feature }),
+  href = linkTo('feature', { name: feature, version }),
 }: {
   readonly feature: string;
   readonly version?: string;

@@ -57,6 +57,12 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     return readFile(await (await download).path(), 'utf8');
   }
 
+  /** The distinct beginnings of a saved file's rows. */
+  async function savedRows(button: string, cells: number): Promise<string[]> {
+    const lines = (await saved(button)).split('\r\n').slice(1, -1);
+    return [...new Set(lines.map((line) => line.split(',', cells).join(' ').replaceAll('"', '')))];
+  }
+
   it('says after one click what to cancel, and after two lists only that', async () => {
     await openUsage();
     const unused =
@@ -67,6 +73,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.page.getByRole('button', { name: /^To cancel \d+ features saves €/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
     expect(await names('Use of all features')).toEqual(unused);
+    expect(await savedRows('Save CSV of features', 1)).toEqual(unused);
   });
 
   it('says after two clicks how many to buy', async () => {
@@ -123,6 +130,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.row('Features of the payer', 'fatigue').waitFor();
     const rows = await tab.page.getByRole('row').filter({ hasText: '€' }).allTextContents();
     expect(rows.reduce((sum, row) => sum + eurosIn(row.replace(/(\.\d\d)/, '$1 ')), 0)).toBeCloseTo(shown, 2);
+    for (const button of ['Usage as CSV', 'Costs as CSV']) expect(await saved(button)).not.toContain('design');
+    expect(await savedRows('Costs as CSV', 1)).toEqual(['structures']);
     await tab.button('By project').click();
     await tab.row('Use by project', 'certification').waitFor();
 
@@ -157,6 +166,43 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await visit('usage?feature=export', 'Units used');
     // The lowest value is 0 only if the period has the start of a month, and nothing was used in that step.
     expect(await chart('export 1.0: units').getAttribute('aria-label')).toMatch(/Used so far: [\d,]+ to [1-9]/);
+  });
+
+  it('keeps to one version in the heading, the advice, the chart and the files', async () => {
+    async function expectReportOn(pool: string): Promise<void> {
+      await chart(`${pool}: seats in use`).waitFor();
+      expect(await textOf(tab.page.getByRole('navigation', { name: 'Related views' }))).toContain(`› ${pool}`);
+      expect(await textOf(tab.page.locator('.banner'))).toContain(`${pool}:`);
+      for (const button of ['CSV by day', 'Save CSV of heat']) expect(await savedRows(button, 2)).toEqual([pool]);
+    }
+    await visit('usage?feature=cad', 'in steps of');
+    await expectReportOn('cad 12.0');
+    await tab.button('Version 11.0').click();
+    await expectReportOn('cad 11.0');
+
+    for (const pool of ['cad 11.0', 'cad 12.0']) {
+      await tab.go('Seats');
+      await tab.page.getByRole('link', { name: pool }).click();
+      await chart(`${pool}: seats in use`).waitFor();
+      await tab.page.getByRole('link', { name: 'Usage report and advice' }).click();
+      await tab.shows(`Estimates for ${pool}`);
+      await tab.page.getByRole('link', { name: 'Holders, terms and rules' }).click();
+      await tab.card('Timeline').waitFor();
+      await chart(`${pool}: seats in use`).waitFor();
+    }
+
+    await visit('usage?find=cad+11', /^1 of \d+ features/);
+    expect(await savedRows('Save CSV of features', 2)).toEqual(['cad 11.0']);
+  });
+
+  it('opens the holders at their first row on a phone', async () => {
+    await using phone = await site.open(site.urlOf(1), { viewport: { width: 390, height: 800 }, isMobile: true });
+    await phone.signIn(site.triad.token);
+    await phone.go('Holders');
+    await phone.row('Holders', 'Revoke').waitFor();
+    const offsets = await phone.page.evaluate(`(({ scrollTop, scrollLeft, scrollWidth, clientWidth }) =>
+      [scrollX, scrollTop, scrollLeft, scrollWidth - clientWidth])(document.querySelector('.scroller'))`);
+    expect(offsets).toEqual([0, 0, 0, 0]);
   });
 
   it('counts the denials of two versions once', async () => {

@@ -89,7 +89,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
       expect(tab.page.url()).toBe(`${site.urlOf(2)}#/holders`);
       await tab.confirm('Revoke cad from nils');
       await tab.page.goto(`${site.urlOf(2)}#/feature?name=solver`);
-      await tab.confirm('Assign a seat of solver', 'kira');
+      await tab.confirm('Assign a seat of solver 1.0', 'kira');
       await tab.button('Free the seat of kira').waitFor();
       expect(await tab.flaws()).toEqual([]);
     });

@@ -8,7 +8,8 @@ import { Choice } from '../../parts/choice.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { dayOf } from '../../text/times.ts';
 import { CurvePanels } from './curve-panels.tsx';
-import { chosenVariant, VariantChoice } from './variants.tsx';
+import { VariantChoice } from './variant-choice.tsx';
+import { chosenVariant, curveOf, type Versioned, variantText } from './variants.ts';
 import { fitted, moved, parseZoom, type Range, rangeOfDays, zoomText } from './zoom.ts';
 
 /** A curve that reaches the present advances in this interval. */
@@ -27,13 +28,13 @@ interface CurveCardProps {
   readonly period: { readonly from: string; readonly to: string; readonly label: string };
   /** Adds a button for the day of this moment. */
   readonly peakAt?: string | null;
-  /** The view has no other way to choose between versions. */
-  readonly offersVariants?: boolean;
+  /** The row of the report that the chart belongs to. Without one, the card lets the user choose a version. */
+  readonly row?: Versioned;
   readonly aside?: ComponentChildren;
 }
 
 /** A feature's use over time. The range that the user has zoomed to is part of the URL. */
-export function CurveCard({ feature, period, peakAt, offersVariants, aside }: CurveCardProps) {
+export function CurveCard({ feature, period, peakAt, row, aside }: CurveCardProps) {
   const days = rangeOfDays(period.from, period.to);
   const soonMs = Math.ceil(nowMs.value / refreshMs) * refreshMs;
   const bounds = soonMs > days.fromMs ? { ...days, toMs: Math.min(days.toMs, soonMs) } : days;
@@ -78,12 +79,14 @@ export function CurveCard({ feature, period, peakAt, offersVariants, aside }: Cu
       <Loaded answer={answer}>
         {(result) => {
           const own = result.curves.filter((curve) => curve.feature === feature);
-          const curve = chosenVariant(own);
-          if (curve === undefined) return <p class="empty">{plain(feature)} was not licensed at this time.</p>;
-          const pool = result.curves.find((one) => one.feature === curve.pool);
+          const curve = row ? curveOf(own, row) : chosenVariant(own, route.value.parameters);
+          const name = row ? `${feature} ${variantText(row)}` : feature;
+          if (curve === undefined) return <p class="empty">{plain(name)} was not licensed at this time.</p>;
+          const pools = result.curves.filter((one) => one.feature === curve.pool);
+          const pool = pools.find(({ version }) => version === curve.poolVersion) ?? pools[0];
           return (
             <>
-              {offersVariants && <VariantChoice variants={own} />}
+              {row === undefined && <VariantChoice variants={own} chosen={curve} />}
               <CurvePanels result={result} curve={curve} pool={pool} onZoom={zoom} />
             </>
           );

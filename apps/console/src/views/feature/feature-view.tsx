@@ -17,9 +17,11 @@ import { Timeline } from './timeline.tsx';
 
 /** The page of the feature that the URL names. */
 export function FeatureView({ status }: { readonly status: StatusEvent }) {
-  const { name: feature = '' } = route.value.parameters;
+  const { name: feature = '', version, pool: poolName, poolVersion } = route.value.parameters;
   const pools = status.pools.filter((pool) => pool.feature === feature || coveredBy(pool).includes(feature));
-  const report = <a href={linkTo('usage', { feature })}>Usage report and advice</a>;
+  const report = (
+    <a href={linkTo('usage', { feature, version, pool: poolName, poolVersion })}>Usage report and advice</a>
+  );
   if (pools.length === 0)
     return (
       <>
@@ -33,9 +35,7 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
       <Card title="Seats" aside={report}>
         <PoolTable pools={pools} />
       </Card>
-      {hasRole('viewer') && (
-        <CurveCard feature={feature} period={{ from, to: dayOf(new Date(nowMs.value)), label }} offersVariants />
-      )}
+      {hasRole('viewer') && <CurveCard feature={feature} period={{ from, to: dayOf(new Date(nowMs.value)), label }} />}
       <HolderLists feature={feature} />
       {pools.map((pool) => (
         <NamedUsers key={poolKey(pool)} pool={pool} />

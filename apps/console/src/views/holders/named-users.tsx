@@ -76,7 +76,7 @@ function Owners({ pool }: { readonly pool: Pool }) {
 
 const nameUser = (pool: Pool): Action => ({
   buttonText: 'Assign a seat',
-  title: `Assign a seat of ${pool.feature}`,
+  title: `Assign a seat of ${poolKey(pool)}`,
   effect: assignmentText(pool),
   input: { label: 'User' },
   run: (user) => send({ verb: 'name', feature: pool.feature, version: pool.version, user }),

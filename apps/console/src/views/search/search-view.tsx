@@ -46,7 +46,12 @@ export function SearchView({ status: { pools } }: { readonly status: StatusEvent
           {covered.length > 0 && (
             <p class="row links">
               {covered.slice(0, coveredShown).map((name) => (
-                <Feature key={name} feature={name} version="from a suite or tokens" />
+                <Feature
+                  key={name}
+                  feature={name}
+                  version="from a suite or tokens"
+                  href={linkTo('feature', { name })}
+                />
               ))}
             </p>
           )}

@@ -1,4 +1,5 @@
 import type { SummaryTable } from '@lic/protocol';
+import type { FeatureFilter } from '@lic/protocol/internal/api';
 import { connection } from '../../page/connection.ts';
 import { saveFile } from '../../page/save-file.ts';
 import { useTask } from '../../page/use-task.ts';
@@ -7,16 +8,20 @@ import type { Period } from './period.ts';
 
 interface CsvProps {
   readonly table: SummaryTable;
-  readonly query: Period & { readonly feature?: string };
+  readonly query: Period & FeatureFilter & { readonly feature?: string };
+  /** The values that the rows must have, by column. Undefined stands for an empty cell. */
+  readonly where?: Readonly<Record<string, string | undefined>>;
   readonly text?: string;
 }
 
 /** Saves a table of the report. A plain link could not send the token. */
-export function CsvButton({ table, query, text = 'CSV' }: CsvProps) {
+export function CsvButton({ table, query, where = {}, text = 'CSV' }: CsvProps) {
   const task = useTask();
   const save = async () => {
-    const csv = await connection.current.endpoint.usageCsv({ ...query, table });
-    saveFile(`${query.feature ?? 'usage'}-${table}-${query.from}-${query.to}.csv`, csv);
+    const conditions = Object.entries(where).map(([column, value = '']) => `${column}=${value}`);
+    const csv = await connection.current.endpoint.usageCsv({ ...query, table, where: conditions });
+    const subject = new Set([query.feature ?? 'usage', ...Object.values(where), query.advised, query.q?.trim()]);
+    saveFile(`${[...subject, table, query.from, query.to].filter(Boolean).join('-')}.csv`, csv);
   };
   return (
     <>

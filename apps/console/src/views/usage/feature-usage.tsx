@@ -7,7 +7,8 @@ import { Banner, Card } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { User } from '../../parts/texts.tsx';
 import { CurveCard } from '../curve/curve-card.tsx';
-import { chosenVariant, VariantChoice } from '../curve/variants.tsx';
+import { VariantChoice } from '../curve/variant-choice.tsx';
+import { variantOf } from '../curve/variants.ts';
 import { AdviceBasis } from './advice-basis.tsx';
 import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
@@ -25,16 +26,18 @@ interface FeatureUsageProps {
   readonly usage: Usage;
   readonly period: Period;
   readonly feature: string;
+  /** The version that the report is about. Undefined if the feature was not licensed. */
+  readonly row: FeatureUse | undefined;
 }
 
 /** The report about one feature. */
-export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
+export function FeatureUsage({ usage, period, feature, row }: FeatureUsageProps) {
   const { features, groups, users, projects, denials, zone } = usage;
   const query = { ...period, feature };
-  const variants = features.filter((row) => row.feature === feature);
-  const row = chosenVariant(variants);
+  const variants = features.filter((one) => one.feature === feature);
+  const combined = variants.some(({ version }) => version !== row?.version) && 'All versions combined';
   const denied = denials.length > 0 && (
-    <Card title="Denials" aside={<CsvButton table="denials" query={query} />}>
+    <Card title="Denials" note={combined} aside={<CsvButton table="denials" query={query} />}>
       <DenialCounts denials={denials} />
     </Card>
   );
@@ -48,18 +51,15 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
 
   // What is bought for a covered feature is its pool.
   const bought = features.find((one) => row.pool !== undefined && poolKey(one) === poolKey(row.pool)) ?? row;
+  const where = variants.length > 1 ? { feature, ...variantOf(row) } : undefined;
   const ranking = (title: string, table: 'groups' | 'projects' | 'users', rows: readonly Share[]) => (
-    <Card
-      title={`By ${title.toLowerCase()}`}
-      note={variants.some(({ version }) => version !== row.version) && 'All versions combined'}
-      aside={<CsvButton table={table} query={query} />}
-    >
+    <Card title={`By ${title.toLowerCase()}`} note={combined} aside={<CsvButton table={table} query={query} />}>
       <Ranking title={title} unit={unitOf(bought)} rows={sharesOf(row, rows)} />
     </Card>
   );
   return (
     <>
-      <VariantChoice variants={variants} />
+      <VariantChoice variants={variants} chosen={row} />
       <AdviceBasis usage={usage} period={period} />
       <AdviceBanner
         row={bought}
@@ -70,8 +70,9 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
       <CurveCard
         feature={feature}
         period={{ ...period, label: 'Whole period' }}
+        row={row}
         peakAt={row.peakAt}
-        aside={<CsvButton table="periods" query={query} text={`CSV by ${period.per}`} />}
+        aside={<CsvButton table="periods" query={query} where={where} text={`CSV by ${period.per}`} />}
       />
       {['floating', 'suite', 'tokens'].includes(bought.kind) &&
         Boolean(bought.licensed) &&
@@ -82,7 +83,7 @@ export function FeatureUsage({ usage, period, feature }: FeatureUsageProps) {
         <Card
           title="By weekday and hour"
           note={`Average usage (time zone: ${zone})`}
-          aside={<CsvButton table="heat" query={query} />}
+          aside={<CsvButton table="heat" query={query} where={where} />}
         >
           <HeatMap {...row.heat} unit={unitOf(row)} />
         </Card>

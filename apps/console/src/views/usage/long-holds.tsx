@@ -24,7 +24,9 @@ const columns: readonly Column<Row>[] = [
   {
     title: 'Feature',
     sortBy: poolKey,
-    cell: ({ feature, version }) => <Feature feature={feature} version={version} href={linkToReport({ feature })} />,
+    cell: ({ feature, version, pool }) => (
+      <Feature feature={feature} version={version} href={linkToReport({ feature, version, pool })} />
+    ),
   },
   figure(
     'Requests blocked',

@@ -7,6 +7,7 @@ import { Meter } from '../../parts/gauges.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Feature, Name } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
+import { namerAmong } from '../curve/variants.ts';
 import { CsvButton } from './csv-button.tsx';
 import { type Item, type Payer, payersOf } from './payer-rows.ts';
 import { linkToReport, type Period } from './period.ts';
@@ -34,6 +35,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
   const nameOf = ({ name }: Payer) => name || `No ${noun.toLowerCase()}`;
   const money = (cents: number) => moneyText(cents, costs?.currency ?? '', true);
   const chosen = payers.find(({ name }) => (name || nameless) === parameters['payer']);
+  const where = chosen && { [noun.toLowerCase()]: chosen.name };
 
   const cost: readonly Column<{ readonly cents: number | undefined }>[] = costs
     ? [
@@ -71,9 +73,14 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
       <div class="spread">
         <Choice label="Payers" options={kinds} chosen={by} onChoose={(by) => setParameters({ by, payer: undefined })} />
         <div class="row">
-          <CsvButton table={by} query={period} text="Usage as CSV" />
+          <CsvButton table={by} query={period} where={where} text="Usage as CSV" />
           {costs && (
-            <CsvButton table={by === 'groups' ? 'groupCosts' : 'projectCosts'} query={period} text="Costs as CSV" />
+            <CsvButton
+              table={by === 'groups' ? 'groupCosts' : 'projectCosts'}
+              query={period}
+              where={where && { ...where, part: 'used' }}
+              text="Costs as CSV"
+            />
           )}
         </div>
       </div>
@@ -117,7 +124,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
           />
         </>
       )}
-      <Notes costs={costs} by={by} />
+      <Notes usage={usage} by={by} />
     </>
   );
 }
@@ -148,14 +155,14 @@ const itemColumns: readonly Column<Item>[] = [
   { title: 'Checkouts', kind: 'number', sortBy: ({ grants }) => grants, cell: ({ grants }) => numberText(grants) },
 ];
 
-function Notes({ costs, by }: { readonly costs: Usage['costs']; readonly by: string }) {
+function Notes({ usage: { costs, features }, by }: { readonly usage: Usage; readonly by: string }) {
   if (costs === undefined)
     return (
       <Callout tone="info">
         To see costs, add <code>prices</code> to <a href={linkTo('policy')}>the policy</a>.
       </Callout>
     );
-  const unpriced = [...new Set(costs.unpriced.map(({ feature }) => feature))];
+  const unpriced = [...new Set(costs.unpriced.map(namerAmong(features)))];
   return (
     <small>
       Costs are allocated by usage.{' '}

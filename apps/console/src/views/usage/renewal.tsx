@@ -1,6 +1,6 @@
 import type { Usage } from '@lic/http-api';
 import type { FeatureUse } from '@lic/protocol/api';
-import { adviceSentence } from '@lic/protocol/internal/api';
+import { adviceSentence, advisedActions, filterFeatures } from '@lic/protocol/internal/api';
 import { useMemo } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';
 import { route, setParameters } from '../../page/route.ts';
@@ -9,21 +9,14 @@ import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Feature, Name } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
-import { variantParameters } from '../curve/variants.tsx';
+import { namerAmong, variantOf } from '../curve/variants.ts';
 import { AdviceBasis } from './advice-basis.tsx';
 import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { pastShortageText } from './past-shortage.ts';
 import { linkToReport, type Period } from './period.ts';
 import { PurchaseLink } from './purchase-link.tsx';
-import { actionOf, hoursText, isAdvised, kindText, namesText, yearlyText } from './wording.ts';
-
-const actions = [
-  ['renew', 'To renew'],
-  ['cancel', 'To cancel'],
-  ['buy', 'To buy'],
-  ['reduce', 'To reduce'],
-] as const;
+import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
 
 const none = <span class="muted zero">–</span>;
 
@@ -59,7 +52,7 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
       sortBy: poolKey,
       cell: (row) => (
         <>
-          <Feature {...row} href={linkToReport({ feature: row.feature, ...variantParameters(row) })} />{' '}
+          <Feature {...row} href={linkToReport({ feature: row.feature, ...variantOf(row) })} />{' '}
           <small class="below">{kindText(row)}</small>
         </>
       ),
@@ -126,25 +119,18 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
 
 /** All features with the servers' advice, in their order: the earliest decision first. */
 export function Renewal({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
-  const { action } = route.value.parameters;
+  const action = advisedActions.find((one) => one === route.value.parameters['action']);
   const find = searched();
   const currency = usage.costs?.currency;
   const columns = useMemo(() => columnsFor(currency), [currency]);
   const { features: ranked = [] } = usage;
-  const rows = useMemo(
-    () =>
-      ranked.filter(
-        (row) =>
-          (action === undefined || isAdvised(row, action)) &&
-          `${poolKey(row)} ${row.pool?.feature ?? ''}`.toLowerCase().includes(find.trim().toLowerCase()),
-      ),
-    [ranked, action, find],
-  );
+  const rows = useMemo(() => filterFeatures(ranked, { q: find, advised: action }), [ranked, action, find]);
+  const nameOf = useMemo(() => namerAmong(ranked), [ranked]);
   return (
     <>
       <AdviceBasis usage={usage} period={period} />
       <div class="actions-summary">
-        {actions.map(([name, label]) => (
+        {advisedActions.map((name) => (
           <button
             key={name}
             type="button"
@@ -152,8 +138,9 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
             onClick={() => setParameters({ action: name === action ? undefined : name })}
           >
             <Summary
-              label={label}
-              rows={ranked.filter((row) => isAdvised(row, name))}
+              label={`To ${name}`}
+              rows={filterFeatures(ranked, { advised: name })}
+              nameOf={nameOf}
               currency={name === 'renew' ? undefined : currency}
             />
           </button>
@@ -168,7 +155,7 @@ export function Renewal({ usage, period }: { readonly usage: Usage; readonly per
             </small>
           )}
         </div>
-        <CsvButton table="features" query={period} />
+        <CsvButton table="features" query={{ ...period, q: find, advised: action }} />
       </div>
       <div class="renewal">
         <Table
@@ -189,13 +176,15 @@ interface SummaryProps {
   readonly label: string;
   /** The features with this advice. */
   readonly rows: readonly FeatureUse[];
+  readonly nameOf: (row: FeatureUse) => string;
   readonly currency: string | undefined;
 }
 
-function Summary({ label, rows, currency }: SummaryProps) {
-  const names = rows.map(({ feature, advice, licensed }) => {
+function Summary({ label, rows, nameOf, currency }: SummaryProps) {
+  const names = rows.map((row) => {
+    const { advice, licensed } = row;
     const change = advice === undefined || advice.action === 'cancel' || licensed === 0 ? 0 : advice.change;
-    return change === 0 ? feature : `${feature} ${change > 0 ? '+' : '−'}${numberText(Math.abs(change))}`;
+    return change === 0 ? nameOf(row) : `${nameOf(row)} ${change > 0 ? '+' : '−'}${numberText(Math.abs(change))}`;
   });
   const cents = sumOf(rows, ({ advice }) => advice?.centsPerYear ?? 0);
   return (

@@ -9,6 +9,7 @@ import { Restricted } from '../../parts/permissions.tsx';
 import { Tabs } from '../../parts/tabs.tsx';
 import { Moment } from '../../parts/texts.tsx';
 import { countText } from '../../text/numbers.ts';
+import { chosenVariant } from '../curve/variants.ts';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureUsage } from './feature-usage.tsx';
@@ -38,9 +39,11 @@ export function UsageView() {
 function Report({ feature }: { readonly feature: string | undefined }) {
   const period = periodOf(route.value.parameters, nowMs.value);
   const answer = useQuery('usage', { ...period, feature }, { isLive: false });
+  const variants = answer.value?.features.filter((one) => one.feature === feature) ?? [];
+  const row = chosenVariant(variants, route.value.parameters);
   return (
     <>
-      <UsageFilters period={period} feature={feature} />
+      <UsageFilters period={period} feature={feature} row={row} />
       <Loaded answer={answer}>
         {(usage) => (
           <>
@@ -48,7 +51,7 @@ function Report({ feature }: { readonly feature: string | undefined }) {
             {feature === undefined ? (
               <AllFeatures usage={usage} period={period} />
             ) : (
-              <FeatureUsage usage={usage} period={period} feature={feature} />
+              <FeatureUsage usage={usage} period={period} feature={feature} row={row} />
             )}
             {usage.from && usage.to && (
               <small>

@@ -44,12 +44,6 @@ export function actionOf(
   return { tone: 'neutral', text: 'No advice' };
 }
 
-/** A renewal with another count is also a purchase or a reduction, unless the feature has no seats left to add to. */
-export function isAdvised({ advice, licensed }: Pick<FeatureUse, 'advice' | 'licensed'>, action: string): boolean {
-  if (advice?.decision === 'renew' && licensed === 0) return action === 'renew';
-  return advice?.action === action || advice?.decision === action;
-}
-
 /** The kind of a feature, with the figures that only this kind has. Empty for plain seats. */
 export function kindText({ kind, pool, named, units }: FeatureUse): string {
   if (pool !== undefined)
