@@ -1,4 +1,5 @@
 import type { Advice } from '@lic/protocol/api';
+import { adminRequestSchema, queryLimits } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
 import { featureRow, summaryWith } from '../testing/feature-rows.ts';
 import { TablePages } from './table-pages.ts';
@@ -46,4 +47,16 @@ it.each<[Omit<TableQuery, 'nowMs'>, string[]]>([
 it('refuses a filter that does not apply to the table', async () => {
   await expect(page({ table: 'users', where: ['version=1'] })).rejects.toThrow('has no column "version"');
   await expect(page({ table: 'users', q: 'cad' })).rejects.toThrow('Only the table "features"');
+});
+
+it('limits the number of conditions, and their form', () => {
+  const isValid = (where: string[]) =>
+    adminRequestSchema.safeParse({ verb: 'usageTable', table: 'users', where }).success;
+  const conditions = (length: number) => Array.from({ length }, () => 'user=ann');
+  const { conditionsMax } = queryLimits;
+  expect([conditions(conditionsMax), conditions(conditionsMax + 1), ['ann']].map(isValid)).toEqual([
+    true,
+    false,
+    false,
+  ]);
 });
