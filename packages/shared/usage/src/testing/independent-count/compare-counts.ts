@@ -158,7 +158,7 @@ function curveOf(trial: Trial) {
   const ask = async (): Promise<Sheets> => {
     const { from, to, stepMs, curves } = await directoryReader(directory).curve({ ...question, nowMs });
     const sheet = new FigureSheet();
-    for (const { feature, version, pool, kind: _kind, ...lists } of curves)
+    for (const { feature, version, pool, poolVersion: _poolVersion, kind: _kind, ...lists } of curves)
       for (const [list, values] of Object.entries(lists))
         for (const [step, value] of values.entries())
           sheet.add(`${rowOf(feature, version, pool).key} step ${step}`, { [list]: value });
