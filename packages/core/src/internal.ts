@@ -85,6 +85,7 @@ export {
   oldestReleaseFor,
   personalKeysVersion,
   recoverVersion,
+  roleRefusalsVersion,
   serviceLimitsVersion,
   signInsVersion,
   termsVersion,

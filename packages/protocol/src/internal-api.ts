@@ -1,6 +1,6 @@
 // Code that only lic's own packages use. It may change in any version.
 
-export { actionText, describeActions, refusedVerb } from './api/action-text.ts';
+export { actionText, describeActions, forbiddenVerb, refusedVerb } from './api/action-text.ts';
 export { adviceDetails, adviceSentence } from './api/advice-texts.ts';
 export { advisedActions, type FeatureFilter, filterFeatures } from './api/feature-filter.ts';
 export { describeForming } from './api/forming.ts';

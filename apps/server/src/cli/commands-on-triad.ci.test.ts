@@ -392,9 +392,10 @@ it('adds and removes an administrator, and lists the recorded actions', {
   expect(await json('admin', 'remove', 'ann')).toMatchObject({ code: 0 });
   expect(await lic('undrain', 'only', ...asAnn)).toMatchObject({ code: 1 });
   const { acts } = JSON.parse((await lic('report', '--acts', '--json', ...here())).stdout) as { acts: object[] };
-  expect(acts.slice(-4)).toMatchObject([
+  expect(acts.slice(-5)).toMatchObject([
     { by: 'admin.token of only', verb: 'adminAdd', about: expect.stringContaining('name: ann') as string },
     { by: 'ann', verb: 'undrain', about: 'server: only', fields: { server: 'only' } },
+    { by: 'ann', verb: 'forbidden', fields: { request: 'policyApply' }, refused: 'FORBIDDEN' },
     { by: 'admin.token of only', verb: 'adminAdd' },
     { by: 'admin.token of only', verb: 'adminRemove', about: 'name: ann' },
   ]);
@@ -403,6 +404,11 @@ it('adds and removes an administrator, and lists the recorded actions', {
   expect((await lic('admin', 'add', 'ben', ...here())).stdout).toContain(
     'The previous secret of ben is no longer valid.',
   );
+  expect(await lic('admin', 'add', 'Ben', ...here())).toMatchObject({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining('ben is already an administrator') as string,
+  });
   expect((await lic('status', ...asAnn)).stderr).toContain('secret not accepted');
 });
 

@@ -52,6 +52,7 @@ export async function accessOf(
   const details = { needed };
   if (role === null)
     throw new LicError('UNAUTHORIZED', `This request requires the role ${needed}. ${howToSend}`, { details });
+  access.noteForbidden?.(verb);
   throw new LicError('FORBIDDEN', `${name} has the role ${role}, but this request requires ${needed}.`, { details });
 }
 

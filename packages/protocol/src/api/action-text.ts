@@ -5,6 +5,12 @@ import { parseActionSummary } from './action-summary.ts';
 /** The verb of the record that follows a refused action. Its fields are that action's `n`, and the `code`. */
 export const refusedVerb = 'refused';
 
+/**
+ * The verb of the record of a request that the sender's role does not allow. Its fields are the `request`'s verb, the
+ * sender's `role`, and the role that is `needed`.
+ */
+export const forbiddenVerb = 'forbidden';
+
 /** An administrative action in the usage record. */
 interface Action {
   readonly n: number;
@@ -114,6 +120,11 @@ const wordings: Readonly<Record<string, Wording>> = {
       return undo === 'true' ? `the acknowledgement of ${which}` : `${which}${noted(note)}`;
     },
   },
+  [forbiddenVerb]: {
+    forms: ['tried to run', 'run'],
+    object: ({ request, role, needed }) =>
+      request && role && needed ? `"${request}" as ${role}, which needs the role ${needed}` : 'a request',
+  },
   alertsTest: { forms: ['tested', 'test'], object: () => 'the alerts' },
   backup: { forms: ['took', 'take'], object: () => 'a backup' },
   rollbackAccept: { forms: ['accepted', 'accept'], object: () => 'that all servers run on older copies of their data' },
@@ -167,7 +178,7 @@ export function describeActions<One extends Action>(
     codes.set(Number(n), code);
   }
   return actions.flatMap((action) => {
-    const refused = codes.get(action.n);
+    const refused = action.verb === forbiddenVerb ? 'FORBIDDEN' : codes.get(action.n);
     if (action.verb === refusedVerb) return [];
     return { ...action, ...(refused !== undefined && { refused }), text: actionText({ ...action, refused }) };
   });

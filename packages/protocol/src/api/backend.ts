@@ -22,6 +22,8 @@ export interface ApiAccess {
   readonly server?: object;
   /** False once the caller's role has expired or was revoked, or the server has stopped. */
   isValid(): boolean;
+  /** Reports that a request was refused because of the caller's role, for the audit trail. */
+  noteForbidden?(verb: AdminRequest['verb']): void;
   /** Returns the status report. Concurrent callers who may see the same fields get the same object. */
   status(): Promise<StatusReport>;
   run(request: AdminRequest): Promise<{ readonly message: string; readonly result: Readonly<Record<string, unknown>> }>;

@@ -40,6 +40,7 @@ export function createApiBackend(current: () => ApiParts): ApiBackend {
       return {
         caller: server.queries.callerOf(bearer?.by),
         isValid,
+        noteForbidden: (verb) => bearer && server.administrators.noteForbidden(bearer.by, verb),
         status: () => server.reports.report(bearer !== undefined),
         // The body of a request may arrive long after its token was checked.
         run: (request) => run(server, request, { address, by: isValid() ? bearer?.by : undefined }),

@@ -201,6 +201,14 @@ export const limitTable = {
     delayedMax: [128, 'delayed responses for all addresses, counted in `messages.inFlightMax`', busy],
     forgottenMs: [600_000, 'the time since the last failure of an address', 'its count is reset'],
   },
+  roleRefusals: {
+    windowMs: [
+      3_600_000,
+      "the period in which a server records each verb that an administrator's role does not allow once",
+      'the verb is recorded again',
+    ],
+    verbsMax: [10, 'different verbs that are recorded for one administrator in that period', 'they are only refused'],
+  },
   signIns: {
     address: [{ perSecond: 2, burst: 60 }, 'requests from one address to start or finish a sign-in', busy],
     pending: [

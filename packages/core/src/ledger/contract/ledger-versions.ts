@@ -120,6 +120,9 @@ export const changedSettingsVersion = 16;
 /** A checkout with a wait that exceeds a `max` rule waits for that rule. */
 export const limitWaitsVersion = 16;
 
+/** The usage record has the requests that were refused because of the sender's role. */
+export const roleRefusalsVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -7,6 +7,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { wrongToken } from '../../edge/clients/refusals.ts';
 import { isSameText } from '../../edge/clients/same-text.ts';
+import type { LocalActions } from '../audit/local-actions.ts';
 import { BearerKeys } from './bearer-keys.ts';
 import { type FailedAttempt, FailedAttempts } from './failed-attempts.ts';
 import { RolesInForce } from './roles-in-force.ts';
@@ -28,7 +29,7 @@ type AdministratorsParts = Pick<
   | 'calls'
   | 'clock'
   | 'status'
->;
+> & { readonly localActions: Pick<LocalActions, 'addForbidden'> };
 
 /**
  * Authenticates administrative requests. A signature is valid once, on one connection to one server
@@ -107,10 +108,17 @@ export class Administrators {
     const sender = by === undefined ? undefined : this.find(by);
     if (sender === undefined) throw new LicError('UNAUTHORIZED', wrongToken);
     if (maySend(sender.role, verb)) return;
+    this.noteForbidden(sender.key, verb);
     throw new LicError(
       'UNAUTHORIZED',
       `${sender.name} has the role ${sender.role}, and "${verb}" needs ${roleFor(verb)}.`,
     );
+  }
+
+  /** Records that this administrator's role does not allow the verb. The refusal does not wait for the record. */
+  noteForbidden(by: string, verb: AdminMessage['request']['verb']): void {
+    const sender = this.find(by);
+    if (sender !== undefined) this.#context.localActions.addForbidden(sender, verb);
   }
 
   /** Notices about wrong secrets. */

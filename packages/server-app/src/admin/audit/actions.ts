@@ -1,10 +1,10 @@
-import type { Ledger } from '@lic/core';
+import type { Administrator, Ledger } from '@lic/core';
 import type { ActCommand } from '@lic/core/internal';
 import { administratorsVersion, parseUsageLine, refusalError } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { maySend, roleFor } from '@lic/protocol/internal';
-import { refusedVerb } from '@lic/protocol/internal/api';
+import { forbiddenVerb, refusedVerb } from '@lic/protocol/internal/api';
 import type { Propose } from '../../cluster/replica/propose.ts';
 import { actionDetails } from './action-details.ts';
 import { type SubjectParts, subjectOf } from './action-subject.ts';
@@ -70,6 +70,16 @@ export function actionOf(
     role: roleFor(verb),
     ...actionDetails(ledger.summary().ledgerVersion, recordedPartOf(request), subject),
   };
+}
+
+/** The record of a request that the sender's role does not allow. Over HTTP, the request's fields are never read. */
+export function forbiddenActionOf(
+  ledger: Pick<Ledger, 'summary'>,
+  { key, role }: Administrator,
+  verb: AdminRequest['verb'],
+): Pick<ActCommand, 'by' | 'verb' | 'role' | 'about' | 'fields'> {
+  const details = actionDetails(ledger.summary().ledgerVersion, { request: verb, role, needed: roleFor(verb) });
+  return { by: key, verb: forbiddenVerb, role, ...details };
 }
 
 /** A request without the public keys of users, which say nothing to people. */

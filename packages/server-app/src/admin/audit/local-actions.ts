@@ -1,13 +1,15 @@
-import type { ActionFields } from '@lic/core';
-import { adminRoles, isActionFields, parseBySchema } from '@lic/core/internal';
+import type { ActionFields, Administrator } from '@lic/core';
+import { adminRoles, isActionFields, parseBySchema, roleRefusalsVersion } from '@lic/core/internal';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
 import type { RecoveryRequest } from '@lic/protocol/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { readSmallFile, replaceSmallFile } from '../../usage/small-file.ts';
-import { actionOf } from './actions.ts';
+import { actionOf, forbiddenActionOf } from './actions.ts';
+import { RoleRefusals } from './role-refusals.ts';
 
 /**
  * An action that a server carries out itself. The ledger records each `id` once. `doneMs` is set if the action was
@@ -33,6 +35,8 @@ export interface LocalActionsParts extends Pick<ServerContext, 'runtime' | 'logg
 const retryMs = 2_000;
 /** The most actions that wait to be recorded. Further actions appear only in the server's own log output. */
 const waitingMax = 1_000;
+/** Refused requests leave the rest of that room to actions that were carried out. */
+const waitingMaxForRefusals = 100;
 
 /**
  * Administrative actions that this server carries out with or without a quorum. If no quorum can record an action, it
@@ -41,6 +45,7 @@ const waitingMax = 1_000;
  */
 export class LocalActions {
   readonly #parts: LocalActionsParts;
+  readonly #refusals: RoleRefusals;
   #waiting: readonly LocalAction[] = [];
   #isRead = false;
   readonly #work = new SerialQueue();
@@ -49,6 +54,7 @@ export class LocalActions {
 
   constructor(parts: LocalActionsParts) {
     this.#parts = parts;
+    this.#refusals = new RoleRefusals(parts.runtime);
   }
 
   /** Proposes the actions that are left from an earlier run of the server. */
@@ -66,19 +72,22 @@ export class LocalActions {
    * that can be known.
    */
   add(request: RecoveryRequest, by: string): Promise<void> {
-    const { runtime, record, logger, ledger } = this.#parts;
+    const { runtime, ledger } = this.#parts;
     const action: LocalAction = { id: generateId(runtime), ...actionOf(ledger, { request, by }) };
-    return this.#work.run(async () => {
+    return this.#work.run(() => this.#recordOrKeep(action));
+  }
+
+  /** Records a request that the sender's role does not allow, within `limits.roleRefusals`. */
+  addForbidden(sender: Administrator, verb: AdminRequest['verb']): void {
+    const { runtime, logger, ledger } = this.#parts;
+    if (ledger.summary().ledgerVersion < roleRefusalsVersion || !this.#refusals.admit(sender.name, verb)) return;
+    const action: LocalAction = { id: generateId(runtime), ...forbiddenActionOf(ledger, sender, verb) };
+    const recordIfRoom = async (): Promise<void> => {
       await this.#read();
-      if (this.#waiting.length === 0)
-        try {
-          return await record(action);
-        } catch (error) {
-          if (isLicError(error, 'UNAUTHORIZED')) throw error;
-        }
-      logger.warn('an administrative action will be recorded once there is a quorum', { ...action });
-      await this.#keep(action);
-      this.#later(retryMs);
+      if (!this.#isStopped && this.#waiting.length < waitingMaxForRefusals) await this.#recordOrKeep(action);
+    };
+    this.#work.run(recordIfRoom).catch((error: unknown) => {
+      logger.debug('a refused request was not recorded', { code: errorCode(error) });
     });
   }
 
@@ -91,6 +100,20 @@ export class LocalActions {
       await this.#read();
       await this.#keep(action);
     });
+  }
+
+  async #recordOrKeep(action: LocalAction): Promise<void> {
+    const { record, logger } = this.#parts;
+    await this.#read();
+    if (this.#waiting.length === 0)
+      try {
+        return await record(action);
+      } catch (error) {
+        if (isLicError(error, 'UNAUTHORIZED')) throw error;
+      }
+    logger.warn('an administrative action will be recorded once there is a quorum', { ...action });
+    await this.#keep(action);
+    this.#later(retryMs);
   }
 
   async #keep(action: LocalAction): Promise<void> {

@@ -26,7 +26,12 @@ const forwardedSchema = z.strictObject({ by: z.string(), request: z.unknown() })
 export class AdminService {
   readonly #context: VerbContext;
 
-  constructor(context: Omit<VerbContext, 'commit' | 'licenseChanges' | 'policyChanges' | 'policyReviewer'>) {
+  constructor(
+    context: Omit<
+      VerbContext,
+      'commit' | 'licenseChanges' | 'policyChanges' | 'administratorChanges' | 'policyReviewer'
+    >,
+  ) {
     const { administrators, calls, logger, propose, roster } = context;
     const commit: VerbContext['commit'] = async (command) => {
       const { reply } = await propose(command);
@@ -37,6 +42,7 @@ export class AdminService {
       commit,
       licenseChanges: new SerialQueue(),
       policyChanges: new SerialQueue(),
+      administratorChanges: new SerialQueue(),
       policyReviewer: new PolicyReviewer(context),
     };
     calls.handle('admin.run', async (params, from) => {

@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { signInsVersion } from '@lic/core/internal';
+import { foldCase, signInsVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import { roleTimeMs } from '../access/roles-in-force.ts';
@@ -30,11 +30,17 @@ export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, cl
   return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
 
-export const adminAdd: Verb<'adminAdd'> = async ({ adminHooks, ledger, clock, commit }, { name, key, role, forMs }) => {
+export const adminAdd: Verb<'adminAdd'> = async (context, { name, key, role, forMs }, by) => {
+  const { adminHooks, administratorChanges, ledger, clock, commit, self } = context;
   if (role === 'helpdesk') requireSignIns(ledger);
   const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
-  await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
+  // A hosting service must be able to restore a customer's first administrator, whatever names the customer has added.
+  const isByHostingService = by === self && adminHooks.keepAdministrators !== undefined;
+  await administratorChanges.run(async () => {
+    if (!isByHostingService) refuseOtherSpelling(ledger, name);
+    await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
+  });
   await keepCopy(adminHooks);
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
   const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
@@ -43,6 +49,18 @@ export const adminAdd: Verb<'adminAdd'> = async ({ adminHooks, ledger, clock, co
     result: { name, role, ...(until === undefined ? {} : { until }) },
   };
 };
+
+/** Two names that differ only in case look like one person, who would keep a role after being removed. */
+function refuseOtherSpelling(ledger: Pick<Ledger, 'administrators'>, name: string): void {
+  const names = ledger.administrators().map((one) => one.name);
+  const present = names.find((one) => foldCase(one) === foldCase(name));
+  if (present === undefined || names.includes(name)) return;
+  throw new LicError(
+    'ADMIN_FAILED',
+    `${present} is already an administrator, and names must differ in more than case. Choose another name, or use "${present}" to replace that administrator's secret.`,
+    { details: { reason: 'NAME_IN_USE' } },
+  );
+}
 
 export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, commit }, { name }) => {
   const isNamed = (one: { readonly name: string }): boolean => one.name === name;

@@ -76,6 +76,8 @@ export interface VerbContext
   readonly licenseChanges: SerialQueue;
   /** Does the same for policies. */
   readonly policyChanges: SerialQueue;
+  /** Does the same for new administrators. */
+  readonly administratorChanges: SerialQueue;
   readonly policyReviewer: PolicyReviewer;
 }
 

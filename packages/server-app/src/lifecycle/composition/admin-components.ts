@@ -13,7 +13,6 @@ import type { AdminComponents, ComposedServer, LayerParts, Member } from './comp
 
 /** Creates the admin components of every server: authentication, queries, recovery and sign-in. */
 export function composeAdmin({ backend, recovery, context, usage, server }: LayerParts): AdminComponents {
-  const administrators = new Administrators(context);
   const localActions = new LocalActions({
     record: async (action) => {
       const { member } = server();
@@ -22,6 +21,7 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Laye
     },
     ...context,
   });
+  const administrators = new Administrators({ localActions, ...context });
   const queries = new QueryService({
     administrators,
     usage,

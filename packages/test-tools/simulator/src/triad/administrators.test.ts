@@ -1,5 +1,5 @@
 import type { AdminRole } from '@lic/core';
-import { adminKeyOf } from '@lic/core/internal';
+import { adminKeyOf, roleRefusalsVersion } from '@lic/core/internal';
 import type { AdminMessage } from '@lic/protocol';
 import { type ProofScope, withProof } from '@lic/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';
@@ -131,6 +131,7 @@ it("an administrator's role applies and ends at all servers at once, and all act
     message: 'ann has the role operator, and "adminRemove" needs admin.',
   });
 
+  await cluster.run(1_000);
   const remove = { verb: 'adminRemove', name: 'ann' } as const;
   expect(await link.admin(leader.adminToken, remove)).toMatchObject({ t: 'adminAnswer' });
   expect(await asAnn({ verb: 'undrain', server: '3' })).toMatchObject(unauthorized);
@@ -139,8 +140,47 @@ it("an administrator's role applies and ends at all servers at once, and all act
   expect(await actsAt(cluster, leader)).toMatchObject([
     { by: own, verb: 'adminAdd', about: 'name: ann, role: operator' },
     { by: 'ann', verb: 'drain', about: 'server: 3' },
+    { by: 'ann', verb: 'forbidden', about: 'request: adminRemove, role: operator, needed: admin' },
     { by: own, verb: 'adminRemove', about: 'name: ann' },
   ]);
+});
+
+it.each([
+  [roleRefusalsVersion, [{ by: 'hal', verb: 'forbidden', about: 'request: drain, role: helpdesk, needed: operator' }]],
+  [roleRefusalsVersion - 1, []],
+])(
+  'a loop of requests beyond a role leaves at most one record at ledger version %i',
+  { tags: 'slow' },
+  async (max, records) => {
+    const cluster = await Cluster.make();
+    for (const server of cluster.servers) {
+      server.ledgerVersions = { min: 1, max };
+      await cluster.during(server.start());
+    }
+    const leader = await cluster.leader();
+    const link = await cluster.link(leader);
+    await add(leader, link, 'hal', 'helpdesk');
+    for (let times = 0; times < 5; times++)
+      expect(await link.admin('hal', { verb: 'drain', server: '3' })).toMatchObject(unauthorized);
+    await cluster.run(1_000);
+    expect(await actsAt(cluster, leader)).toMatchObject([{ verb: 'adminAdd' }, ...records]);
+  },
+);
+
+it('of two simultaneous names that differ only in case, one becomes an administrator', { tags: 'slow' }, async () => {
+  const cluster = await Cluster.start();
+  const leader = await cluster.leader();
+  const link = await cluster.link(leader);
+  const ids: number[] = [];
+  for (const name of ['olga', 'Olga']) {
+    const request = { verb: 'adminAdd', name, key: (await adminKeyOf(name)).publicKey, role: 'viewer' } as const;
+    const id = link.nextId();
+    link.send(await withProof({ t: 'admin', id, request }, leader.adminToken, scopeOf(link)));
+    ids.push(id);
+  }
+  const answers = [];
+  for (const id of ids) answers.push(await link.answer(id));
+  expect(answers).toMatchObject([{ t: 'adminAnswer' }, { code: 'ADMIN_FAILED', details: { reason: 'NAME_IN_USE' } }]);
 });
 
 it('a role expires on time, even while the log is idle', { tags: 'slow' }, async () => {

@@ -49,6 +49,7 @@ export function customerAccess(access: ApiAccess, parts: CustomerAccessParts): A
   return {
     caller: access.caller,
     isValid: () => isServing() && access.isValid(),
+    noteForbidden: (verb) => access.noteForbidden?.(verb),
     status: () => whileAwake(() => serve({ t: 'status', ...sent }, () => access.status())),
     run: (request) => whileAwake(() => serve({ t: 'admin', ...sent, request }, () => access.run(request))),
   };
