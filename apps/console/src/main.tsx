@@ -1,4 +1,5 @@
 import { render } from 'preact';
+import { followAuthor } from './page/author.ts';
 import { keepConnected } from './page/connection.ts';
 import { acceptDroppedFiles } from './page/dropped-files.ts';
 import { keepFocus } from './page/focus.ts';
@@ -10,6 +11,7 @@ import { Shell } from './shell/shell.tsx';
 
 restoreTheme();
 keepConnected();
+followAuthor();
 continueSignIn();
 followAddress();
 followPrinting();

@@ -154,6 +154,7 @@ it('sends no token to a server of the triad without TLS', async () => {
   connection.setToken('secret');
   await world.run({ forMs: 2 * silenceMs });
   expect(connection.current).toMatchObject({ me: { server: 'http://b' }, isTokenUnused: true });
+  expect(connection.current.isTokenRefused).toBeUndefined();
   expect(servers.map(({ tokensSeen }) => tokensSeen > 0)).toEqual([true, false]);
 });
 
@@ -163,6 +164,7 @@ it('does not repeat a token that was refused', async () => {
   connection.setToken('secret');
   await world.run({ forMs: 10 * withoutQuorumMs });
   expect(servers.map(({ tokensSeen }) => tokensSeen)).toEqual([1, 1, 1]);
+  expect(connection.current.isTokenRefused).toBe(true);
 });
 
 it('tries a token again once a restarted server has a quorum, and knows the administrators', async () => {

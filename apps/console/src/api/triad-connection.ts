@@ -30,6 +30,8 @@ interface Outage {
   readonly lastMessageMs: number | undefined;
   /** `lic console` answers, but has refused the tab. Unlike a server, it shows nothing without its secret. */
   readonly isRefused: boolean;
+  /** The servers have stopped accepting the secret that `lic console` itself uses. */
+  readonly isAccessRemoved: boolean;
 }
 
 /** The page's connection to one server. */
@@ -38,6 +40,8 @@ export interface Session {
   readonly me: Me;
   /** The user has a token, but this server has refused it or has no TLS. */
   readonly isTokenUnused: boolean;
+  /** This server does not know the token. */
+  readonly isTokenRefused?: boolean;
   /** Why hosted seats have refused a token that is valid. */
   readonly whyClosed?: string;
   /** Aborted when the session ends. */
@@ -72,8 +76,8 @@ export class TriadConnection {
   readonly #options: ConnectionOptions;
   /** The first server is the current one, or the next to try. */
   #addresses: readonly string[];
-  /** Servers that have refused the token. It is not sent again, because they slow down repeated failures. */
-  readonly #refusing = new Set<string>();
+  /** Servers that have refused the token, with their errors. It is not sent again, because they slow down repeated failures. */
+  readonly #refusing = new Map<string, unknown>();
   #attempt: AbortController | undefined;
   #pause: Timer | undefined;
   /** The latest report, also if it is held back. */
@@ -215,16 +219,16 @@ export class TriadConnection {
       });
       const all = [...new Set([home, ...me.origins.map((origin) => `${origin}/`), address])];
       this.#addresses = rotated(all, all.indexOf(address));
-      return { endpoint, me, signal, isTokenUnused: this.token.value !== undefined && !endpoint.hasToken };
+      const isTokenUnused = this.token.value !== undefined && !endpoint.hasToken;
+      return { endpoint, me, signal, isTokenUnused, ...describeRefusal(this.#refusing.get(address)) };
     } catch (error) {
       if (token === undefined || !tokenRefusals.includes(errorCode(error))) throw error;
       const session = await this.#open(address, undefined, signal).catch((second: unknown) => {
         // The first refusal says what is wrong with the token.
         throw errorCode(second) === 'UNAUTHORIZED' ? error : second;
       });
-      this.#refusing.add(address);
-      const isClosed = isLicError(error) && error.details['reason'] === 'SEATS_CLOSED';
-      return isClosed ? { ...session, whyClosed: error.message } : session;
+      this.#refusing.set(address, error);
+      return { ...session, ...describeRefusal(error) };
     }
   }
 
@@ -269,11 +273,22 @@ export class TriadConnection {
 
   #beginOutage(error: unknown): void {
     const isRefused = errorCode(error) === 'UNAUTHORIZED' && this.#addresses.length === 1;
+    const isAccessRemoved = isLicError(error) && error.details['reason'] === 'ACCESS_REMOVED';
     batch(() => {
       if (isRefused) this.#forget();
-      this.outage.value = { reason: errorMessage(error), lastMessageMs: this.#lastMessageMs, isRefused };
+      this.outage.value = {
+        reason: errorMessage(error),
+        lastMessageMs: this.#lastMessageMs,
+        isRefused,
+        isAccessRemoved,
+      };
     });
   }
+}
+
+function describeRefusal(error: unknown): Pick<Session, 'isTokenRefused' | 'whyClosed'> {
+  if (!isLicError(error, 'UNAUTHORIZED')) return {};
+  return { isTokenRefused: true, ...(error.details['reason'] === 'SEATS_CLOSED' && { whyClosed: error.message }) };
 }
 
 function rotated(all: readonly string[], first: number): readonly string[] {

@@ -7,12 +7,11 @@ import { stored } from './stored.ts';
 
 export type Role = NonNullable<Me['role']>;
 
-const tokenSource = stored('sessionStorage', 'lic.tokenSource');
-
 /** Where the page was loaded from, with a slash at its end. */
 export const home = new URL('.', location.href).href;
 
-/** A proxy may serve the consoles of several triads from one origin. */
+// A proxy may serve the consoles of several triads from one origin, so keys include `home`.
+const tokenSource = stored('sessionStorage', `lic.tokenSource ${home}`);
 const signedInKey = `lic.signIn ${home}`;
 /** The secret of a sign-in, which all tabs share. Unlike a pasted secret, it expires within days. */
 export const signedIn = stored('localStorage', signedInKey);
@@ -46,7 +45,7 @@ export function isThroughCommand(): boolean {
 export function keepConnected(): void {
   // Servers count an expired secret as a wrong one.
   if (Date.parse(signedInUntil.read() ?? '') <= clock.now()) signedIn.write(undefined);
-  const kept = stored('sessionStorage', 'lic.token');
+  const kept = stored('sessionStorage', `lic.token ${home}`);
   connection.setToken(takeTokenFromAddress() ?? kept.read() ?? signedIn.read());
   connection.token.subscribe((token) => kept.write(token === signedIn.read() ? undefined : token));
   addEventListener('storage', ({ key }) => {

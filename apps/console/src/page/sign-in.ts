@@ -8,9 +8,9 @@ import { updateRoute } from './route.ts';
 import { stored } from './stored.ts';
 
 const server = { home, fetch: (url: string, init: RequestInit) => fetch(url, init) };
-const pending = stored('sessionStorage', 'lic.pendingSignIn');
+const pending = stored('sessionStorage', `lic.pendingSignIn ${home}`);
 /** The view to return to, since a redirect URI has no fragment. */
-const returnTo = stored('sessionStorage', 'lic.returnTo');
+const returnTo = stored('sessionStorage', `lic.returnTo ${home}`);
 
 /** Why the last sign-in or sign-out has failed. */
 export const signInFailure = signal<string | undefined>(undefined);
@@ -47,6 +47,7 @@ export async function signOut(): Promise<void> {
   signInFailure.value = undefined;
   if (usesSignIn()) {
     signedIn.write(undefined);
+    signedInUntil.write(undefined);
     if (!connection.current.isTokenUnused)
       await connection.admin({ verb: 'signOut' }).catch((error: unknown) => {
         signInFailure.value = `This browser is signed out, but the session stays valid on the servers until it expires. ${errorMessage(error)}`;
@@ -62,6 +63,7 @@ export function continueSignIn(): void {
   if (!isRedirect && !query.has('sign-in')) return;
   // A reload, the back button or a shared link must not repeat it.
   history.replaceState(null, '', location.pathname + (isRedirect ? (returnTo.read() ?? '') : location.hash));
+  returnTo.write(undefined);
   updateRoute();
   if (isRedirect) void reportingFailure(() => finish(query));
   else signInOnceConnected();

@@ -1,10 +1,16 @@
-/** One value in the browser's storage. Where the browser refuses storage, nothing is kept. */
+/** One value in the browser's storage. Where the browser refuses storage or has no room, nothing is kept. */
 export function stored(area: 'sessionStorage' | 'localStorage', key: string) {
   const storage = storageOf(area);
   return {
     read: (): string | undefined => storage?.getItem(key) ?? undefined,
-    write: (value: string | undefined): void =>
-      value === undefined ? storage?.removeItem(key) : storage?.setItem(key, value),
+    write(value: string | undefined): void {
+      try {
+        if (value === undefined) storage?.removeItem(key);
+        else storage?.setItem(key, value);
+      } catch {
+        // The page still has the value until it is reloaded.
+      }
+    },
   };
 }
 

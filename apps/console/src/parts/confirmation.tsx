@@ -4,9 +4,11 @@ import type { ControlRequest } from '@lic/protocol';
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { drafts } from '../page/author.ts';
 import { connection } from '../page/connection.ts';
 import { resumeUpdates } from '../page/pause.ts';
 import { route } from '../page/route.ts';
+import { forgetFields, useKeptFields } from '../page/use-kept-fields.ts';
 import { useTask } from '../page/use-task.ts';
 import { Icon } from './icon.tsx';
 import { Failure } from './loaded.tsx';
@@ -89,11 +91,13 @@ export function Confirmations() {
     return () => removeEventListener('keydown', dismissOnEscape);
   }, []);
   // Administrators who remove themselves are signed out, perhaps before the dialog has closed.
+  // The next person must see neither the dialog nor the outcome.
   useLayoutEffect(
     () => () => {
       pending.value = undefined;
+      dismiss();
     },
-    [],
+    [drafts.author.value],
   );
   return (
     <>
@@ -120,6 +124,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
   const [text, setText] = useState('');
   const task = useTask();
   useLayoutEffect(() => dialog.current?.showModal(), []);
+  useKeptFields(dialog, title);
 
   const close = () => dialog.current?.close();
   const submit = (event: Event & { readonly currentTarget: HTMLFormElement }) => {
@@ -128,6 +133,8 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
     const form = new FormData(event.currentTarget);
     task.run(async () => {
       outcome.value = await action.run(text.trim(), form);
+      // The user may reject a preview, and come back to correct a field.
+      if (action.submitText === undefined) forgetFields(title);
       close();
     });
   };

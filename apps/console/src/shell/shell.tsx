@@ -1,10 +1,11 @@
 import type { StatusEvent } from '@lic/http-api/internal';
 import { plain } from '@lic/interfaces/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { drafts, hasLostAccess } from '../page/author.ts';
 import { connection, isHosted, isThroughCommand, rest } from '../page/connection.ts';
 import { isPaused, resumeUpdates } from '../page/pause.ts';
 import { linkTo, route } from '../page/route.ts';
-import { isSigningIn, signInFailure, usesSignIn } from '../page/sign-in.ts';
+import { usesSignIn } from '../page/sign-in.ts';
 import { useLicenses } from '../page/use-answer.ts';
 import { Callout } from '../parts/blocks.tsx';
 import { Confirmations } from '../parts/confirmation.tsx';
@@ -12,10 +13,11 @@ import { Contained } from '../parts/contained.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Receipts } from '../parts/receipt.tsx';
 import { Message, Moment, Name } from '../parts/texts.tsx';
+import { isOffered } from '../parts/view-link.tsx';
 import { userZone } from '../text/times.ts';
 import { withHostedNotices } from '../views/overview/hosted-health.ts';
-import { HostedSignIn } from './hosted-sign-in.tsx';
 import { Preferences } from './preferences.tsx';
+import { SignInPage, SignInProgress } from './sign-in-page.tsx';
 import { Tools } from './tools.tsx';
 import { menu, type View, viewNamed } from './views.ts';
 
@@ -24,7 +26,7 @@ export function Shell() {
   const needsSecret = isHosted() && connection.session.value?.me.role === null;
   return (
     <>
-      {needsSecret ? <HostedSignIn /> : <Console />}
+      {needsSecret || hasLostAccess() ? <SignInPage /> : <Console />}
       <Receipts />
     </>
   );
@@ -54,8 +56,8 @@ function Console() {
     return () => listening.abort();
   }, []);
   const page = plain(subject ?? view.label);
-  // A change of role drops the data that was loaded with the earlier one.
-  const contentKey = `${view.name} ${subject} ${connection.session.value?.me.role}`;
+  // A change of person or role drops what was loaded or typed before it.
+  const contentKey = `${view.name} ${subject} ${drafts.author.value} ${connection.session.value?.me.role}`;
   useEffect(resumeUpdates, [contentKey]);
   // A page may stay open while the servers are upgraded, and then can't read all their answers.
   const failure = `This page can't be displayed. ${isHosted() ? 'The service' : 'The servers'} may have been upgraded, so try reloading it.`;
@@ -115,13 +117,12 @@ function closesMenu(event: Event): boolean {
 }
 
 function Menu({ current }: { readonly current: View }) {
-  const isForHelpdesk = connection.session.value?.me.role === 'helpdesk';
   // The first answer decides which views there are.
   if (!connection.hasAnswer.value && connection.outage.value === undefined) return null;
   return (
     <nav class="menu" aria-label="Views">
       {menu()
-        .filter(({ isForViewers }) => !(isForViewers && isForHelpdesk))
+        .filter(({ name }) => isOffered(name))
         .map(({ name, label }) => (
           <a key={name} href={linkTo(name)} aria-current={name === current.name ? 'page' : undefined}>
             <Icon name={name} />
@@ -180,7 +181,8 @@ function ConnectionTrouble() {
   if (outage?.isRefused)
     return (
       <Callout tone="warning" isAlert>
-        <b>This tab is not signed in.</b> <Message text={outage.reason} />
+        <b>{outage.isAccessRemoved ? 'Your access was removed.' : 'This tab is not signed in.'}</b>{' '}
+        <Message text={outage.reason} />
       </Callout>
     );
   if (outage !== undefined)
@@ -209,21 +211,6 @@ function ConnectionTrouble() {
       <b>Your token is not valid on {me.server}.</b> An <code>admin.token</code> is valid only on the server that
       created it. A secret from <code>lic admin add</code> is valid on every server that uses TLS, until its role
       expires.
-    </Callout>
-  );
-}
-
-function SignInProgress() {
-  if (isSigningIn.value)
-    return (
-      <p class="muted" role="status">
-        Signing in…
-      </p>
-    );
-  if (signInFailure.value === undefined) return null;
-  return (
-    <Callout tone="critical" isAlert>
-      <Message text={signInFailure.value} />
     </Callout>
   );
 }

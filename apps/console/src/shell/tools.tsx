@@ -3,13 +3,14 @@ import { useEffect, useRef } from 'preact/hooks';
 import { connection, isThroughCommand, rest } from '../page/connection.ts';
 import { goTo, linkTo, route, setParameters } from '../page/route.ts';
 import { hasShortcut } from '../page/shortcut.ts';
-import { maySignIn, signOut, usesSignIn } from '../page/sign-in.ts';
+import { maySignIn, usesSignIn } from '../page/sign-in.ts';
 import { switchTheme } from '../page/theme.ts';
 import { Badge } from '../parts/blocks.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { SignInButtons } from '../parts/permissions.tsx';
 import { LicenseBadge } from '../views/overview/license-badge.tsx';
 import { serviceVerdictOn } from '../views/overview/service-verdict.ts';
+import { SignOutButton } from './sign-out.tsx';
 
 /** The toolbar above every view. */
 export function Tools({ status }: { readonly status: StatusEvent }) {
@@ -92,11 +93,7 @@ function Account() {
         </p>
       )}
       {role === null && maySignIn() && <SignInButtons look="plain" />}
-      {connection.token.value !== undefined && !hasEnded && !isThroughCommand() && (
-        <button type="button" onClick={() => void signOut()}>
-          Sign out
-        </button>
-      )}
+      {connection.token.value !== undefined && !hasEnded && !isThroughCommand() && <SignOutButton />}
     </>
   );
 }

@@ -23,8 +23,6 @@ export interface View<Name extends ViewName = ViewName> {
   readonly label: string;
   /** Without one, the parameter `name` is the heading. */
   readonly heading?: string;
-  /** All of it needs the role `viewer`, so the menu of the help desk leaves it out. */
-  readonly isForViewers?: boolean;
   readonly Content: FunctionComponent<{ readonly status: StatusEvent }>;
 }
 
@@ -35,20 +33,14 @@ const views: readonly [MenuView, ...MenuView[]] = [
   { name: 'overview', label: 'Overview', heading: 'Overview', Content: OverviewView },
   { name: 'seats', label: 'Seats', heading: 'Seats', Content: SeatsView },
   { name: 'holders', label: 'Holders', heading: 'Holders', Content: HoldersView },
-  { name: 'usage', label: 'Usage', heading: 'Usage and advice', Content: UsageView, isForViewers: true },
+  { name: 'usage', label: 'Usage', heading: 'Usage and advice', Content: UsageView },
   { name: 'license', label: 'License', heading: 'License', Content: LicenseView },
-  { name: 'policy', label: 'Policy', heading: 'Policy', Content: PolicyView, isForViewers: true },
-  { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView, isForViewers: true },
+  { name: 'policy', label: 'Policy', heading: 'Policy', Content: PolicyView },
+  { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView },
   { name: 'keys', label: 'Personal keys', heading: 'Personal keys', Content: KeysView },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
-  {
-    name: 'administrators',
-    label: 'Administrators',
-    heading: 'Administrators',
-    Content: AdministratorsView,
-    isForViewers: true,
-  },
-  { name: 'audit', label: 'Audit', heading: 'Audit trail', Content: AuditView, isForViewers: true },
+  { name: 'administrators', label: 'Administrators', heading: 'Administrators', Content: AdministratorsView },
+  { name: 'audit', label: 'Audit', heading: 'Audit trail', Content: AuditView },
 ];
 
 const pages: readonly View[] = [

@@ -111,6 +111,12 @@ export class ConsoleTab implements AsyncDisposable {
       .waitFor({ state: 'attached' });
   }
 
+  /** Presses the button, which may ask about a draft. */
+  async signOut(): Promise<void> {
+    await this.#openMenu();
+    await this.button('Sign out').click();
+  }
+
   /** Waits until the console shows that it acts as this person. */
   signedInAs(name: string): Promise<void> {
     return this.card('Tools').getByText(name, { exact: true }).waitFor({ state: 'attached' });

@@ -153,8 +153,8 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await veraTab.row('Administrators', /vera.*You.*viewer/).waitFor();
     expect(await veraTab.button('Remove the administrator olga').count()).toBe(0);
     await tab.confirm('Remove the administrator vera');
-    await veraTab.shows('Your token is not valid');
-    await expect(tab.confirm('Add an administrator', 'olga')).rejects.toThrow('is already an administrator');
+    await veraTab.shows('Your access was removed');
+    await expect(tab.confirm('Add an administrator', 'Olga')).rejects.toThrow('olga is already an administrator');
   });
 
   it('shows whom a policy would deny, and applies it', async () => {

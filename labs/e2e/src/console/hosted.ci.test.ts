@@ -208,9 +208,9 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.button('Replace the secret of admin').click();
     await tab.submit();
     const secret = await tab.takeSecret();
-    expect(await tab.page.evaluate("sessionStorage.getItem('lic.token')")).toBe(secret);
+    expect(await tab.page.evaluate('Object.values(sessionStorage)')).toContain(secret);
     await tab.page.reload();
     await tab.confirm('Remove the administrator hedy');
-    await desk.page.getByRole('heading', { name: 'Sign in' }).waitFor();
+    await desk.shows('Your access was removed');
   });
 });

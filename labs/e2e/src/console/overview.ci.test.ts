@@ -1,6 +1,9 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { adminKeyOf } from '@lic/core/internal';
 import { LicProcess } from '@lic/support/lic-process';
 import { serverNames } from '@lic/support/triad-under-test';
+import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab, textOf } from './console-tab.ts';
@@ -12,6 +15,7 @@ const features = [
   { name: 'units', version: '1.0', count: 100, tokens: [{ name: 'mesh', version: '4.0', tokens: 30 }] },
   { name: 'legacy', version: '1.0', count: 2, expiresAt: new Date(Date.now() - 3 * 86_400_000).toISOString() },
 ] as const;
+const phone: BrowserContextOptions = { viewport: { width: 390, height: 844 } };
 const policyOf = (members: string) =>
   `policy: 1\ngroups:\n  design: [${members}]\nfeatures:\n  cad:\n    max: [{ group: design, count: 3 }]\n`;
 
@@ -30,9 +34,9 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
 
-  async function signedIn(route: string) {
-    const tab = await site.open(`${site.urlOf(1)}#/${route}`);
-    await tab.signIn(token);
+  async function signedIn(route: string, secret = token, options?: BrowserContextOptions) {
+    const tab = await site.open(`${site.urlOf(1)}#/${route}`, options);
+    await tab.signIn(secret);
     await tab.loaded();
     return tab;
   }
@@ -89,6 +93,95 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await tab.go('Policy');
     await tab.button('Discard changes').click();
     expect(await wouldAsk()).toBe(false);
+    await tab.button('Restore discarded draft').click();
+    await tab.page.reload();
+    expect(await tab.page.getByRole('textbox', { name: 'Policy' }).inputValue()).toContain('cad: max: 3');
+  });
+
+  it('follow the active policy after an edit was undone', async () => {
+    await using tab = await signedIn('policy');
+    const editor = tab.page.getByRole('textbox', { name: 'Policy' });
+    await editor.press('x');
+    await editor.press('Backspace');
+    await site.admin({ verb: 'policyApply', text: policyOf('ann, bob, cy') });
+    await expect.poll(() => editor.inputValue(), { timeout: 60_000 }).toBe(policyOf('ann, bob, cy'));
+    expect(await tab.page.getByRole('alert').count()).toBe(0);
+  });
+
+  it('keep what was typed for its author, and delete it at a sign-out', async () => {
+    const other = await site.addAdministrator('piet', 'admin');
+    await using tab = await signedIn('administrators', token, phone);
+    const name = tab.dialog.getByLabel('Name');
+    await tab.button('Add an administrator').click();
+    await name.fill('nadia');
+    await tab.page.keyboard.press('Escape');
+    await tab.button('Add an administrator').click();
+    await expect.poll(() => name.inputValue()).toBe('nadia');
+    await tab.submit();
+    await tab.takeSecret();
+    await tab.button('Add an administrator').click();
+    expect(await name.inputValue()).toBe('');
+    await name.fill('nadia2');
+    await tab.button('Cancel').click();
+
+    await tab.go('Policy');
+    const editor = tab.page.getByRole('textbox', { name: 'Policy' });
+    await editor.fill(policyOf('nadia'));
+    await tab.signOut();
+    const download = tab.page.waitForEvent('download');
+    await tab.button('Download your policy draft').click();
+    expect(await readFile(await (await download).path(), 'utf8')).toBe(policyOf('nadia'));
+    await tab.submit();
+    await tab.shows('Sign in to see the policy');
+    expect(await tab.page.evaluate('sessionStorage.length + localStorage.length')).toBe(0);
+    await tab.signIn(other);
+    expect(await editor.inputValue()).toBe(await site.policy());
+  });
+
+  it.each(['is removed', 'expires'])(
+    'ask for a sign-in when a role %s, and keep the draft for its author',
+    async (end) => {
+      const name = end === 'expires' ? 'quinn' : 'rita';
+      const secret = await site.addAdministrator(name, 'admin');
+      await using tab = await signedIn('policy', secret, end === 'expires' ? {} : phone);
+      const editor = tab.page.getByRole('textbox', { name: 'Policy' });
+      await editor.fill(policyOf(name));
+      const { publicKey: key } = await adminKeyOf(secret);
+      if (end === 'expires') await site.admin({ verb: 'adminAdd', name, key, role: 'admin', forMs: 1_000 });
+      else await site.admin({ verb: 'adminRemove', name });
+      await tab.shows('Your access was removed');
+      expect(await tab.page.getByRole('alert').count()).toBe(1);
+      expect(await tab.flaws()).toEqual([]);
+      await tab.page.getByLabel("Administrator's secret").fill(token);
+      await tab.button('Sign in').click();
+      expect(await editor.inputValue()).toBe(await site.policy());
+
+      const renewed = await site.addAdministrator(name, 'admin');
+      await tab.signOut();
+      await tab.signIn(renewed);
+      expect(await editor.inputValue()).toBe(policyOf(name));
+    },
+  );
+
+  it('say that access was removed when the servers refuse `lic console`', async () => {
+    const file = join(site.triad.directory, 'sven.secret');
+    await writeFile(file, await site.addAdministrator('sven', 'viewer'), { mode: 0o600 });
+    const options = ['--dir', site.triad.triadPath, '--token-file', file, '--no-open', '--json'];
+    await using command = new LicProcess('console', ...options);
+    await using tab = await site.open(JSON.parse(await command.line('"url"')).url);
+    await tab.signedInAs('sven');
+    await site.admin({ verb: 'adminRemove', name: 'sven' });
+    await tab.shows(/Your access was removed\..*Restart lic console/);
+  });
+
+  it('record a request that a role does not allow', async () => {
+    const headers = { authorization: `Bearer ${await site.addAdministrator('tom', 'helpdesk')}` };
+    const url = `${site.urlOf(await site.triad.healthyLeader())}api/v1/acts`;
+    expect((await fetch(url, { headers })).status).toBe(403);
+    await using tab = await signedIn('audit?q=tom');
+    expect(await textOf(tab.row('Administrative actions', 'refused'))).toContain(
+      'tried to run "acts" as helpdesk, which needs the role viewer (refused: FORBIDDEN)',
+    );
   });
 
   it('say that a shared seat stays in use, and record only the reason that was typed', async () => {
@@ -127,6 +220,31 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     expect(await tab.page.getByRole('textbox', { name: 'Policy' }).inputValue()).toContain('legacy');
     await site.admin({ verb: 'policyApply', text: before });
   });
+
+  // The other roles include `viewer`.
+  it.each(['helpdesk', 'viewer'] as const)(
+    'offer the role %s only links and requests that it may use',
+    async (role) => {
+      const before = await site.policy();
+      await site.admin({ verb: 'policyApply', text: `${before}  legacy:\n    exclude: [{ user: bob }]\n` });
+      await using tab = await signedIn('overview', await site.addAdministrator(`a-${role}`, role));
+      const refused: string[] = [];
+      tab.page.on('response', (response) => [401, 403].includes(response.status()) && refused.push(response.url()));
+      const linksIn = (selector: string): Promise<string[]> =>
+        tab.page.evaluate(`[...document.querySelectorAll('${selector} a[href^="#/"]')].map(({ hash }) => hash)`);
+      const pages = ['feature?name=cad', 'feature?name=none', 'user?name=ann', 'search?q=a', 'holders?tab=denials'];
+      const routes = [...(await linksIn('nav.menu')), ...pages.map((page) => `#/${page}`)];
+      const viewOf = (link: string): string => link.replace(/\?.*/, '');
+      const closedLinks = (links: string[]) => links.filter((link) => !routes.map(viewOf).includes(viewOf(link)));
+      for (const route of routes) {
+        await tab.page.goto(`${site.urlOf(1)}${route}`);
+        await tab.loaded();
+        expect(closedLinks(await linksIn('body')), route).toEqual([]);
+      }
+      expect(refused).toEqual([]);
+      await site.admin({ verb: 'policyApply', text: before });
+    },
+  );
 
   it("name each server's machine", async () => {
     await using tab = await signedIn('overview');

@@ -197,7 +197,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
 
     const ending = await runLic(['admin', 'sign-out', 'hanna', ...atSite()], { LIC_ADMIN_TOKEN: secret });
     expect(ending.stdout).toContain('hanna is signed out everywhere');
-    await tab.shows('Your session has expired');
+    await tab.shows('Your access was removed');
     // The server of this page is dead, and the provider still knows the person.
     await provider.resume();
     await tab.button('Sign in').click();

@@ -1,4 +1,4 @@
-import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core/internal';
+import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url, foldCase } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
@@ -36,10 +36,11 @@ export const addAdministrator: Action = {
         'A name can contain up to 64 characters: letters, digits, and . _ - or @ between them.',
       );
     const { result } = await connection.admin({ verb: 'admins' });
-    if (result.administrators.some((one) => one.name === name))
+    const present = result.administrators.find((one) => foldCase(one.name) === foldCase(name));
+    if (present !== undefined)
       throw new LicError(
         'INVALID_ARGUMENT',
-        `${name} is already an administrator. To issue a new secret, use "Replace".`,
+        `${present.name} is already an administrator. To issue a new secret, use "Replace".`,
       );
     return issueSecret(name, form);
   },

@@ -2,9 +2,10 @@ import type { StatusEvent } from '@lic/http-api/internal';
 import { coveredBy, poolKey } from '../../api/pools.ts';
 import { nowMs } from '../../page/clock.ts';
 import { hasRole, isHosted } from '../../page/connection.ts';
-import { linkTo, route } from '../../page/route.ts';
+import { route } from '../../page/route.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
+import { ViewLink } from '../../parts/view-link.tsx';
 import { dayOf } from '../../text/times.ts';
 import { CurveCard } from '../curve/curve-card.tsx';
 import { HolderLists } from '../holders/holder-lists.tsx';
@@ -20,7 +21,9 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
   const { name: feature = '', version, pool: poolName, poolVersion } = route.value.parameters;
   const pools = status.pools.filter((pool) => pool.feature === feature || coveredBy(pool).includes(feature));
   const report = (
-    <a href={linkTo('usage', { feature, version, pool: poolName, poolVersion })}>Usage report and advice</a>
+    <ViewLink view="usage" query={{ feature, version, pool: poolName, poolVersion }}>
+      Usage report and advice
+    </ViewLink>
   );
   if (pools.length === 0)
     return (
@@ -52,7 +55,7 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
           ))}
         </Card>
       </div>
-      <Card title="Policy rules" aside={<a href={linkTo('policy')}>View the full policy</a>}>
+      <Card title="Policy rules" aside={<ViewLink view="policy">View the full policy</ViewLink>}>
         <Restricted needs="viewer" to="see the rules and usage over time">
           <FeatureRules features={[feature, ...pools.map((pool) => pool.feature)]} />
         </Restricted>

@@ -6,6 +6,7 @@ import { Callout } from '../../parts/blocks.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { ServerTable } from '../../parts/table.tsx';
 import { Tabs } from '../../parts/tabs.tsx';
+import { isOffered } from '../../parts/view-link.tsx';
 import { borrowColumns, denialColumns, grantColumns, queueColumns } from './list-columns.tsx';
 import { filtersInAddress, ListFilters } from './list-filters.tsx';
 
@@ -58,7 +59,7 @@ export function HolderLists({ feature, q }: { readonly feature?: string; readonl
                 : 'The leader has not reported which clients are silent or idle.'}
             </Callout>
           )}
-          {list.name === 'denials' && (
+          {list.name === 'denials' && isOffered('usage') && (
             <p class="muted">
               These are the latest denials. Older denials are listed on each user's page and counted in{' '}
               <a href={linkTo('usage', { tab: 'denials' })}>the usage report</a>.

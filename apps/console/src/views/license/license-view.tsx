@@ -1,12 +1,12 @@
 import type { StatusEvent } from '@lic/http-api/internal';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
 import { isHosted } from '../../page/connection.ts';
-import { linkTo } from '../../page/route.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Name } from '../../parts/texts.tsx';
+import { ViewLink } from '../../parts/view-link.tsx';
 import { featureColumn, timeLeftColumn, timelineText } from '../seats/pool-table.tsx';
 import { HostedRenewal } from './hosted-renewal.tsx';
 import { LicenseFiles } from './license-files.tsx';
@@ -23,7 +23,7 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
   const byEnd = useSorted(pools, poolOrders.end);
   return (
     <>
-      <Card title="Active licenses" aside={!isHelpdesk() && <a href={linkTo('policy')}>View policy</a>}>
+      <Card title="Active licenses" aside={<ViewLink view="policy">View policy</ViewLink>}>
         <LicenseFiles />
       </Card>
       <Card title="Features over time">

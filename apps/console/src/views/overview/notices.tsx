@@ -7,6 +7,7 @@ import { Icon } from '../../parts/icon.tsx';
 import { RenewLink, renewUrl } from '../../parts/renew-link.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
 import { UploadButton } from '../../parts/upload-button.tsx';
+import { ViewLink } from '../../parts/view-link.tsx';
 import { withUploadAdvice } from '../../text/stored-wording.ts';
 
 /** Each notice with what to do, and the view in which to do it. Acknowledged ones come last. */
@@ -57,7 +58,7 @@ function Acknowledged({ at, by, note }: NonNullable<Notice['acknowledged']>) {
 function linkFor({ code, feature, server }: Notice) {
   if (code === 'POOL_FULL' || code === 'MANY_DENIALS' || code === 'LICENSE_EXCEEDED')
     return <a href={linkTo('holders', { feature })}>View holders</a>;
-  if (code === 'POLICY_STALE') return <a href={linkTo('policy')}>View policy</a>;
+  if (code === 'POLICY_STALE') return <ViewLink view="policy">View policy</ViewLink>;
   if (code === 'SEATS_LAPSED') return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code })) return <a href={linkTo('license')}>View licenses</a>;

@@ -1,31 +1,17 @@
-import { effect, signal } from '@preact/signals';
-import { useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { type ActivePolicy, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
+import { drafts } from '../../page/author.ts';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
+import type { OwnDrafts } from '../../page/drafts.ts';
 import { useAnswer } from '../../page/use-answer.ts';
-import { warnBeforeLeaving } from '../../page/use-leave-warning.ts';
 import { useTask } from '../../page/use-task.ts';
 import { type Action, askToConfirm, send } from '../../parts/confirmation.tsx';
 import { Failure, Loaded } from '../../parts/loaded.tsx';
 import { countText } from '../../text/numbers.ts';
 import { PolicyConflict } from './policy-conflict.tsx';
+import { afterDiscard, afterEdit, afterRestore, firstLines, isTextOf } from './policy-draft.ts';
 import { PolicySyntax } from './policy-syntax.tsx';
 import { deniedText, Issues, PolicyTrial } from './policy-trial.tsx';
-
-const firstLines = `policy: 1
-# features:
-#   '*':
-#     max:
-#       - { user: '*', count: 2 }
-`;
-
-/**
- * The edited text, and the policy that was active when editing began. It is kept while the user looks at other views.
- */
-const draft = signal<{ readonly text: string; readonly base: ActivePolicy } | undefined>(undefined);
-
-// A reload would lose the draft on any view, not only while the editor is shown.
-effect(() => (draft.value && draft.value.text !== draft.value.base.text ? warnBeforeLeaving() : undefined));
 
 /** The policy in force, to be edited, tried and applied. */
 export function PolicyEditor() {
@@ -38,25 +24,28 @@ export function PolicyEditor() {
 
 function PolicyForm({ current }: { readonly current: ActivePolicy }) {
   const activeText = current.text;
+  const { policy: draft, discardedPolicies = [] } = drafts.own.value;
+  const isDraftActive = draft !== undefined && isTextOf(draft.text, current);
+  // A draft that has become the active policy would conflict with the next change.
+  useLayoutEffect(() => {
+    if (isDraftActive) drafts.change({ policy: undefined });
+  }, [isDraftActive]);
   const { text, base } =
-    draft.value === undefined || draft.value.text === activeText
-      ? { text: activeText ?? firstLines, base: current }
-      : draft.value;
+    draft === undefined || isDraftActive ? { text: activeText ?? firstLines, base: current } : draft;
   const trial = useTask<{ readonly text: string; readonly preview: PolicyPreview }>();
-  const edit = (edited?: string) => {
-    draft.value = edited === undefined ? undefined : { text: edited, base };
+  const change = (changes: OwnDrafts) => {
+    drafts.change(changes);
     trial.reset();
   };
-  const rebase = () => {
-    draft.value = { text, base: current };
-    trial.reset();
-  };
+  const edit = (typed?: string) =>
+    change(typed === undefined ? { policy: undefined } : afterEdit({ text: typed, base }));
+  const rebase = () => change(afterEdit({ text, base: current }));
   const tryOut = async () => ({ text, preview: (await connection.admin({ verb: 'policyCheck', text })).result });
   // Holders come and go, so an earlier check is not good enough for the confirmation.
   const checkAndApply = () =>
     trial.run(async () => {
       const checked = await tryOut();
-      const isStillShown = (draft.peek()?.text ?? text) === text;
+      const isStillShown = (drafts.own.peek().policy?.text ?? text) === text;
       if (isStillShown) askToConfirm(apply({ text, ifRevision: base.revision }, checked.preview, edit));
       return checked;
     });
@@ -87,9 +76,14 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
               Apply
             </button>
           )}
-          {draft.value && (
-            <button type="button" class="quiet" onClick={() => edit()}>
+          {draft && (
+            <button type="button" class="quiet" onClick={() => change(afterDiscard(drafts.own.peek()))}>
               Discard changes
+            </button>
+          )}
+          {discardedPolicies.length > 0 && (
+            <button type="button" class="quiet" onClick={() => change(afterRestore(drafts.own.peek()))}>
+              Restore discarded draft
             </button>
           )}
         </div>

@@ -1,6 +1,6 @@
 import { sha256Hex } from '@lic/core';
 import { encodeBase64url, parseBySchema } from '@lic/core/internal';
-import { LicError, silentLogger } from '@lic/interfaces';
+import { isLicError, LicError, silentLogger } from '@lic/interfaces';
 import type { ApiBackend, Caller, HttpApiFactory } from '@lic/protocol/api';
 import { callerSchema, rightOfPage } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
@@ -23,7 +23,7 @@ export async function serveLocally(http: HttpApiFactory, triad: TriadLink, port:
   const secret = encodeBase64url(runtime.random(32));
   const context = { runtime, logger: silentLogger };
   const listener = await ws()(context).listen(`ws://127.0.0.1:${port}`, {
-    onRequest: http({ ...context, backend: backendOf(triad, secret) }),
+    onRequest: http({ ...context, backend: backendOf(triad, secret, caller) }),
     onConnection: (connection) => connection.abort(),
   });
   const url = `${listener.address.replace('ws', 'http')}/#token=${secret}`;
@@ -36,7 +36,15 @@ async function callerAt(triad: TriadLink): Promise<Caller> {
   return { ...caller, role: laterRole ?? caller.role };
 }
 
-function backendOf(triad: TriadLink, secret: string): ApiBackend {
+function accessRemoved(): LicError {
+  return new LicError(
+    'UNAUTHORIZED',
+    'The role was revoked or has expired, or its secret was replaced. Restart `lic console` with a valid secret, or after `lic login`.',
+    { details: { reason: 'ACCESS_REMOVED' } },
+  );
+}
+
+function backendOf(triad: TriadLink, secret: string, firstCaller: Caller): ApiBackend {
   return {
     health: () =>
       Promise.reject(
@@ -53,7 +61,9 @@ function backendOf(triad: TriadLink, secret: string): ApiBackend {
       if (sha256Hex(sent) !== sha256Hex(secret))
         throw new LicError('UNAUTHORIZED', 'Open the full URL printed by `lic console`, including its #token part.');
       return {
-        caller: await callerAt(triad),
+        caller: await callerAt(triad).catch((error: unknown) => {
+          throw isLicError(error, 'UNAUTHORIZED') && firstCaller.name !== 'admin.token' ? accessRemoved() : error;
+        }),
         // The servers check the caller's role with each request.
         isValid: () => true,
         status: () => triad.status(),
