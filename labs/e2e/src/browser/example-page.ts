@@ -7,18 +7,19 @@ import type { TriadUnderTest } from '@lic/support/triad-under-test';
 
 const main = fileURLToPath(new URL('../../../../examples/browser-compare/dist/main.js', import.meta.url));
 
-/** The setting that admits the page, whose port is known only after the triad has started. */
-export const anyPage = 'origins=["*"]';
-
 /** The example page's own server, for a triad's WebSocket addresses. */
 export interface ServedPage extends AsyncDisposable {
   readonly url: string;
 }
 
 /** Starts `examples/browser-compare`, as its README says. Needs the build. */
-export async function serveExamplePage(triad: TriadUnderTest, servers = triad.addresses('ws')): Promise<ServedPage> {
+export async function serveExamplePage(
+  triad: TriadUnderTest,
+  servers = triad.addresses('ws'),
+  port = 0,
+): Promise<ServedPage> {
   const child = spawn(process.execPath, [main], {
-    env: { ...process.env, PORT: '0', LIC_VENDOR_KEY: triad.vendorKey, LIC_SERVERS: servers.join() },
+    env: { ...process.env, PORT: String(port), LIC_VENDOR_KEY: triad.vendorKey, LIC_SERVERS: servers.join() },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const line = String(await fromChild(child, 'the URL', once(createInterface({ input: child.stdout }), 'line')));

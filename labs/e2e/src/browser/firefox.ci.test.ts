@@ -6,7 +6,7 @@ import type { Client, Grant } from '@lic/client';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { anyPage, type ServedPage, serveExamplePage } from './example-page.ts';
+import { type ServedPage, serveExamplePage } from './example-page.ts';
 import { launchFirefox, needsFirefox } from './firefox.ts';
 
 // The objects that the example page exposes for the browser's console.
@@ -35,7 +35,7 @@ describe.skipIf(needsFirefox !== '')(`a page in Firefox${needsFirefox}`, () => {
       { name: 'compare', version: '12.0', count: 2, leaseSeconds },
       { name: 'merge', version: '12.0', count: 2, leaseSeconds, reclaim: 'disconnect' },
     ];
-    triad = await TriadUnderTest.start(features, ['failback=sticky', anyPage]);
+    triad = await TriadUnderTest.start(features, ['failback=sticky', 'origins=["*"]']);
     served = await serveExamplePage(triad);
     await once(otherSite.listen(0, '127.0.0.1'), 'listening');
     otherUrl = `http://127.0.0.1:${(otherSite.address() as AddressInfo).port}`;

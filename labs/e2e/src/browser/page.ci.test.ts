@@ -1,11 +1,12 @@
 import type { Client, Grant } from '@lic/client';
+import { freeBasePort } from '@lic/support/free-ports';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep, until } from '@lic/support/waiting';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openInBackground } from './background-page.ts';
 import { launchChromium, needsChromium } from './chromium.ts';
-import { anyPage, type ServedPage, serveExamplePage } from './example-page.ts';
+import { type ServedPage, serveExamplePage } from './example-page.ts';
 
 // The objects that the example page exposes for the browser's console.
 declare const client: Client;
@@ -32,9 +33,11 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       { name: 'nap', version: '12.0', count: 2, leaseSeconds: napLeaseMs / 1_000 },
       { name: 'watch', version: '12.0', count: 2, leaseSeconds: watchLeaseMs / 1_000 },
     ];
-    const settings = ['failback=sticky', 'allowShortLeases=true', `margin=${marginMs}ms`, anyPage];
+    const port = await freeBasePort();
+    const origins = `origins=["http://127.0.0.1:${port}", "http://product.test:${port}"]`;
+    const settings = ['failback=sticky', 'allowShortLeases=true', `margin=${marginMs}ms`, origins];
     triad = await TriadUnderTest.start(features, settings);
-    served = await serveExamplePage(triad);
+    served = await serveExamplePage(triad, triad.addresses('ws'), port);
     browser = await launchChromium({ hasTabs: true });
   }, 180_000);
   afterAll(async () => {
@@ -85,6 +88,14 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.getByRole('button', { name: 'Take a seat' }).click();
     return (await page.locator('[data-event=failed]').textContent()) ?? '';
   };
+
+  it('gets no seat at an origin that is not listed, and shows the line that would list it', async () => {
+    const page = await browser.newPage();
+    const unlisted = served.url.replace('127.0.0.1', 'localhost');
+    await page.goto(unlisted);
+    expect(await failureIn(page)).toContain(`origins: ["${unlisted}"]`);
+    await page.close();
+  });
 
   it('fails at once on a plain http page, where it cannot verify servers', async () => {
     const page = await browser.newPage();
