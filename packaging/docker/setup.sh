@@ -1,9 +1,20 @@
 #!/bin/sh
 # Makes keys, a sample license and a configuration for each server of compose.yaml, once.
+# With the argument `webhook [FORMAT]`, it then makes the servers send alerts to the URL on standard input.
 set -eu
+umask 077
 cd /etc/lic
-[ ! -e complete ] || exit 0
 names='primary secondary-1 secondary-2'
+
+if [ "${1-}" = webhook ]; then
+  [ -e complete ] || sh "$0" </dev/null
+  cat >webhook.url
+  for name in $names; do
+    sed -i '/^alerts:/d' "$name/config.yaml"
+    echo "alerts: { webhooks: [{ urlFile: ../webhook.url, format: ${2-json} }] }" >>"$name/config.yaml"
+  done
+fi
+[ ! -e complete ] || exit 0
 
 [ -e vendor/vendor.key ] || lic keygen -o vendor
 cat >terms.yaml <<END

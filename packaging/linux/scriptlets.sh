@@ -26,11 +26,16 @@ add_user() {
 
 prepare_server() {
   # lic setup rewrites this file, so no package owns it. Where it was a conffile, dpkg keeps it as it is.
-  [ -e /etc/lic/config.yaml ] || install -m 0644 /usr/share/lic/config.yaml /etc/lic
+  [ -e /etc/lic/config.yaml ] || install -m 0640 -g lic /usr/share/lic/config.yaml /etc/lic
   setpriv --reuid lic --regid lic --clear-groups /usr/bin/lic identity -o /etc/lic >/dev/null
   echo 'With a license key, run on each server: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
   echo 'For a license file instead, send the vendor the output of: sudo -u lic lic identity -o /etc/lic'
   echo 'Then name that file and the vendor key in /etc/lic/config.yaml, and run: sudo systemctl enable --now lic'
+}
+
+# A configuration may contain secrets. One that can't be protected keeps its permissions, and the command says why.
+protect_configurations() {
+  if [ -e /etc/lic/config.yaml ]; then /usr/bin/lic site protect >/dev/null || true; fi
 }
 
 # Nothing is restarted: the servers of a triad restart one after the other, and an agent's jobs would lose their seats.

@@ -51,6 +51,7 @@ set -e
 reload_units
 # $1 counts the versions that are installed: 1 in a first installation, and 2 in an upgrade.
 if [ "$1" = 1 ]; then prepare_server; fi
+protect_configurations
 report_services
 
 %preun

@@ -13,6 +13,7 @@ import { buildProgram } from './cli/definitions/program.ts';
 import { withPriority } from './output/journal.ts';
 import { jsonError } from './output/json-error.ts';
 import { outputFailure, outputWrites, plain, printAsLog, printError, printResult, style } from './output/print.ts';
+import { hideSecretArguments } from './system/command-line-secrets.ts';
 import { survivesHangUps } from './system/hang-up.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
@@ -36,6 +37,7 @@ export async function run(args: readonly string[], plugIns?: PlugIns): Promise<n
     exitCode = code;
   }, args[0]).hook('preAction', (_program, chosen) => {
     command = chosen;
+    hideSecretArguments(chosen.args.filter((_arg, at) => chosen.registeredArguments[at]?.name() === 'key'));
     if (printsLog(chosen)) printAsLog();
   });
   const writesBefore = outputWrites();

@@ -130,6 +130,7 @@ const sections: Record<string, (value: unknown) => object> = {
   'tls.key': (key) => ({ tls: { cert: 'cert.pem', key } }),
   'consensus.tls.key': (key) => ({ consensus: { ...etcd, tls: { cert: 'cert.pem', key } } }),
   'consensus.passwordFile': (passwordFile) => ({ consensus: { ...etcd, username: 'lic', passwordFile } }),
+  'alerts.webhooks.urlFile': (urlFile) => ({ alerts: { webhooks: [{ urlFile }] } }),
   'alerts.webhooks.tokenFile': (tokenFile) => ({ alerts: { webhooks: [{ ...webhook, tokenFile }] } }),
   'alerts.webhooks.routingKeyFile': (routingKeyFile) => ({
     alerts: { webhooks: [{ ...webhook, format: 'pagerduty', routingKeyFile }] },

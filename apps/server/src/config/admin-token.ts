@@ -30,6 +30,6 @@ export async function loadOrMakeAdminToken(dataDirectory: string): Promise<strin
   await makeDirectory(dataDirectory);
   if (canChangeMode(await stat(dataDirectory))) await chmod(dataDirectory, 0o700);
   const token = Buffer.from(runtime.random(tokenBytes)).toString('base64url');
-  await replaceFile(path, `${token}\n`, 0o600);
+  await replaceFile(path, `${token}\n`, 'private');
   return token;
 }

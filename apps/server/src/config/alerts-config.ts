@@ -15,12 +15,20 @@ const mailbox = z.string().regex(/^[^\s@<>,;"]+@[^\s@<>,;"]+$/, 'expected an add
 const formats = ['json', 'slack', 'teams', 'google-chat', 'pagerduty', 'alertmanager'] as const;
 export type WebhookFormatName = (typeof formats)[number];
 
+/** The URL of a webhook, in the configuration or in a file of its own. */
+export const webhookUrlSchema = z.url({
+  protocol: /^https?$/,
+  error: 'expected a URL such as https://chat.example.com/hooks/abc',
+});
+
 const webhookSchema = (file: z.ZodType<string, string>) =>
   z
     .strictObject({
-      url: z
-        .url({ protocol: /^https?$/, error: 'expected a URL such as https://chat.example.com/hooks/abc' })
-        .describe('The URL to which each alert is posted as JSON.'),
+      url: webhookUrlSchema.optional().describe('The URL to which each alert is posted as JSON.'),
+      urlFile: file
+        .refine((path) => !/https?:[\\/]/i.test(path), 'expected the path of a file, not the URL itself')
+        .optional()
+        .describe('A file with that URL, which is often a secret.'),
       format: z.enum(formats).default('json').describe('The service that receives the alerts.'),
       tokenFile: file.optional().describe('A file with a token, sent as `Authorization: Bearer`.'),
       routingKeyFile: file
@@ -29,6 +37,7 @@ const webhookSchema = (file: z.ZodType<string, string>) =>
         .describe("A file with PagerDuty's integration key."),
       severity,
     })
+    .refine(({ url, urlFile }) => (url === undefined) !== (urlFile === undefined), 'expected either url or urlFile')
     .refine(({ format, routingKeyFile }) => (format === 'pagerduty') === (routingKeyFile !== undefined), {
       path: ['routingKeyFile'],
       error: 'required with `format: pagerduty`, and not allowed with other formats',
@@ -86,7 +95,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
       .max(receiversMax)
       .default([])
       .describe(
-        `Up to ${receiversMax} webhooks. Each has \`url\`, and may have [\`format\`](../operations/monitoring.md#formats) (${formats.map((name) => `\`${name}\``).join(', ')}), \`tokenFile\` (a bearer token) and \`severity\` (as below). \`pagerduty\` needs \`routingKeyFile\`.`,
+        `Up to ${receiversMax} webhooks. Each has \`url\` or \`urlFile\` (a file with the URL), and may have [\`format\`](../operations/monitoring.md#formats) (${formats.map((name) => `\`${name}\``).join(', ')}), \`tokenFile\` (a bearer token) and \`severity\` (as below). \`pagerduty\` needs \`routingKeyFile\`.`,
       ),
     email: emailSchema(file).optional().describe('Alerts by e-mail.'),
     ca: file.optional().meta({

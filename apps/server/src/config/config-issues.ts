@@ -58,7 +58,7 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
 
 /** These lines reach the log, so they never quote a value that may contain a webhook's URL, a key or a password. */
 const secretKeys =
-  /^directory(?:\.url.*)?$|^alerts(?:\.email(?:\.server)?|\.webhooks(?:\[\d+\](?:\.url|\.routingKeyFile)?)?)?$/;
+  /^directory(?:\.url.*)?$|^alerts(?:\.email(?:\.server)?|\.webhooks(?:\[\d+\](?:\.url|\.urlFile|\.routingKeyFile)?)?)?$/;
 const misplacedSecret = /https?:|webhook|routing|password/i;
 /** The keys that take a secret, or its file, in whose place a user may have written the secret. */
 const secretNames = /(?:password|secret|token|routingKey)\w*$|(?:tls\.|private)key\w*$|^identity$/i;

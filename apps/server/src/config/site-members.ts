@@ -14,11 +14,15 @@ import { readLicenses } from '../keys/license-input.ts';
 import { services } from '../system/services/this-system.ts';
 import { configSchema } from './config-keys.ts';
 import { configuredServers } from './configured-servers.ts';
+import { isClosed, readableConfig } from './public-copy.ts';
 import type { ServerConfig } from './server-config.ts';
 import { siteTriadsMax } from './site-config.ts';
 
 /** The name of a further vendor's configuration in its directory. */
 export const vendorConfigName = 'config.yaml';
+
+/** The first vendor's server has directories of these names where those of a further vendor are. */
+export const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
 
 type MemberConfig = Pick<ServerConfig, 'license' | 'vendorKey' | 'servers' | 'site'>;
 
@@ -48,6 +52,17 @@ export async function siteFiles(first: string): Promise<readonly { path: string;
   return found;
 }
 
+/** The directories that may have a further vendor's configuration, of which this account can't read even a copy. */
+export async function closedDirectories(first: string): Promise<readonly string[]> {
+  const names = await readdir(dirname(first)).catch((): string[] => []);
+  const closed: string[] = [];
+  for (const name of names.filter((one) => !reservedNames.has(one)).sort()) {
+    const config = join(dirname(first), name, vendorConfigName);
+    if ((await isClosed(config)) && (await textOf(config)) === '') closed.push(dirname(config));
+  }
+  return closed;
+}
+
 /**
  * The triads of the site. Never rejects: one whose files can't be read has no servers.
  *
@@ -68,13 +83,18 @@ export async function membersIn(
   const unreadable = { vendor: basename(dirname(path)), vendorKeys: [], servers: [], isOwn };
   const text = await textOf(path);
   const config = memberConfigOf(text, path);
-  // Other programs' files have no vendor key, and neither has the packages' sample.
-  if (config === undefined) return isOwn || /^[^#\n]*\bvendorKey\b/m.test(text) ? [unreadable] : [];
+  if (config === undefined) return isOwn || namesVendorKey(text) ? [unreadable] : [];
   if (!isOwn && firstConfigPath(path, config) !== first) return [];
   return [await memberOf(config, isOwn).catch(() => unreadable)];
 }
 
-const textOf = (path: string): Promise<string> => readText(path, fileKinds.configuration).catch(() => '');
+/** Other programs' files have no vendor key, and neither has the packages' sample. */
+export const namesVendorKey = (text: string): boolean => /^[^#\n]*\bvendorKey\b/m.test(text);
+
+/** What this account can read of a configuration. Empty if that is nothing. */
+export async function textOf(path: string): Promise<string> {
+  return readText(await readableConfig(path), fileKinds.configuration).catch(() => '');
+}
 
 /** Other keys are ignored, so that a mistake in them, or a key of a newer version, hides no triad. */
 function memberConfigOf(text: string, path: string): MemberConfig | undefined {

@@ -37,7 +37,7 @@ export async function loadOrMakeCertificate(dataDirectory: string, hosts: readon
     if (errorCode(error) !== 'ENOENT') throw error;
   }
   const { cert, key } = await makeCertificate(hosts, runtime.now());
-  await replaceFile(path, `${key}${cert}`, 0o600);
+  await replaceFile(path, `${key}${cert}`, 'private');
   return { cert, key };
 }
 

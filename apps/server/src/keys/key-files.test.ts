@@ -9,7 +9,7 @@ import { openProtectedKey } from './protected-key.ts';
 
 it.each(['vendor.key', 'vendor.pub'])('no part of a key pair is left if %s cannot be written', async (name) => {
   await using directory = await TemporaryDirectory.make();
-  failAt(directory.at(name), 'chmod', 'ENOSPC');
+  failAt(directory.at(name), name === 'vendor.key' ? 'open' : 'chmod', 'ENOSPC');
   await expect(makeVendorKey(directory.path, 'Ed25519')).rejects.toMatchObject({ code: 'ENOSPC' });
   expect(readdirSync(directory.path)).toEqual([]);
 });
@@ -18,9 +18,9 @@ it('a failed attempt to write a key leaves the file that is there', async () => 
   await using directory = await TemporaryDirectory.make();
   const path = directory.at('vendor.key');
   await writeFile(path, 'old');
-  await expect(writeNew(path, 'new', 0o600)).rejects.toThrow('keys are never overwritten');
+  await expect(writeNew(path, 'new', 'private')).rejects.toThrow('keys are never overwritten');
   failAt(path, 'open', 'EMFILE');
-  await expect(writeNew(path, 'new', 0o600)).rejects.toMatchObject({ code: 'EMFILE' });
+  await expect(writeNew(path, 'new', 'private')).rejects.toMatchObject({ code: 'EMFILE' });
   expect(await readFile(path, 'utf8')).toBe('old');
 });
 

@@ -1,11 +1,12 @@
 import { existsSync, statSync } from 'node:fs';
-import { chmod, open, rm, stat } from 'node:fs/promises';
+import { chmod, rm, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, rsaPssScheme } from '@lic/core';
 import { readVendorKeys, schemeForPrivateKey } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { redactedPath } from '@lic/runtime/internal/files';
+import { runtime } from '@lic/runtime';
+import { createFile, type FileAccess, redactedPath } from '@lic/runtime/internal/files';
 import { failureCause } from '../files/failure-cause.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
@@ -46,13 +47,13 @@ export function isRegularFile(path: string): boolean {
 }
 
 /** Writes and syncs a new file. Throws if it exists, so that no key is overwritten. */
-export async function writeNew(path: string, text: string, mode: number): Promise<void> {
+export async function writeNew(path: string, text: string, mode: FileAccess): Promise<void> {
   await makeDirectory(dirname(path));
-  const file = await open(path, 'wx', mode).catch((error: unknown) => {
+  const file = await createFile(path, mode, runtime).catch((error: unknown) => {
     throw errorCode(error) === 'EEXIST' ? neverOverwritten(path) : error;
   });
   try {
-    await chmod(path, mode);
+    if (mode !== 'private') await chmod(path, mode);
     await file.writeFile(text);
     await file.sync();
     await file.close();
@@ -90,7 +91,7 @@ export async function presentVendorKey(
 }
 
 /**
- * Generates a vendor's key pair in `directory`: `vendor.key` (0600) and `vendor.pub`. The private key is encrypted if
+ * Generates a vendor's key pair in `directory`: `vendor.key` (private) and `vendor.pub`. The private key is encrypted if
  * `askPassphrase` is given.
  */
 export async function makeVendorKey(
@@ -104,7 +105,11 @@ export async function makeVendorKey(
   if (taken !== undefined) throw neverOverwritten(taken);
   const passphrase = await askPassphrase?.();
   const { privateKeyPem, publicKey } = await (alg === 'Ed25519' ? ed25519Scheme : rsaPssScheme).generate();
-  await writeNew(path, passphrase === undefined ? privateKeyPem : await protectKey(privateKeyPem, passphrase), 0o600);
+  await writeNew(
+    path,
+    passphrase === undefined ? privateKeyPem : await protectKey(privateKeyPem, passphrase),
+    'private',
+  );
   await writeNew(publicKeyPath, `${publicKey}\n`, 0o644).catch(async (error: unknown) => {
     await rm(path);
     throw error;
@@ -143,7 +148,7 @@ export async function loadOrMakeIdentity(directory: string): Promise<IdentityFil
     if (failureCause(error) !== 'absent') throw error;
   }
   const { privateKeyPem } = await ed25519Scheme.generate();
-  await writeNew(path, privateKeyPem, 0o600);
+  await writeNew(path, privateKeyPem, 'private');
   return { ...(await readIdentity(path)), isNew: true };
 }
 

@@ -19,7 +19,7 @@ it.each([
     const servers = site.ranks.map((rank) => ({ name: `lic${rank}`, addresses: [`tls://lic${rank}:7411`] }));
     const files = { license: 'license.lic', vendorKey: site.vendorKey, identity: 'identity.key', data: 'data' };
     await writeFile(path, JSON.stringify({ ...files, servers, listen: [address] }));
-    expect(await configuredTriad(path)).toBeUndefined();
+    await expect(configuredTriad(path)).rejects.toThrow("or its license can't be used");
     await writeFile(site.at(1, 'license.lic'), await readFile(site.folder.at('acme.lic')));
     const asked = async () => (await configuredTriad(path))?.servers.map((server) => server.address);
     expect(await asked()).toEqual([...own, 'tls://lic2:7411', 'tls://lic3:7411']);

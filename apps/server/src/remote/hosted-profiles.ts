@@ -48,7 +48,7 @@ export async function listProfiles(): Promise<readonly HostedProfile[]> {
 /** Saves a profile in a private file, in place of any earlier one for those seats. */
 export async function saveProfile(profile: HostedProfile): Promise<void> {
   await makeDirectory(stateDirectory(kind));
-  await replaceFile(pathOf(profile), `${JSON.stringify(profile)}\n`, 0o600);
+  await replaceFile(pathOf(profile), `${JSON.stringify(profile)}\n`, 'private');
 }
 
 export function forgetProfile(profile: HostedProfile): Promise<void> {

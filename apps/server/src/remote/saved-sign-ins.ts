@@ -44,7 +44,7 @@ export async function saveSignIn(signIn: SavedSignIn): Promise<void> {
   await makeDirectory(directory());
   await forgetSignIn(signIn.addresses);
   const name = `${sha256Hex(signIn.addresses.join()).slice(0, 16)}.json`;
-  await replaceFile(join(directory(), name), `${JSON.stringify(signIn)}\n`, 0o600);
+  await replaceFile(join(directory(), name), `${JSON.stringify(signIn)}\n`, 'private');
 }
 
 /** Deletes the sign-in at the triad that has one of these addresses, and all that have expired. */

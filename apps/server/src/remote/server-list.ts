@@ -16,7 +16,7 @@ import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
 import { plugIns } from '../system/plug-ins.ts';
 import { usageError } from '../system/usage-error.ts';
-import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses } from './default-servers.ts';
+import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses, unusableConfig } from './default-servers.ts';
 import { findHostedSeats, type HostedSeats, namedActivation } from './hosted-seats.ts';
 import type { Routed } from './routed-clients.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
@@ -173,9 +173,7 @@ async function setUpIn(directory: string): Promise<ConfiguredTriad | undefined> 
   const path = configIn(directory);
   const triad = path === undefined ? undefined : await configuredTriad(path);
   if (path === undefined || triad !== undefined) return triad;
-  throw usageError(
-    `${path} or its license can't be used. Run lic serve --check for details, or pass --servers HOST instead of --dir.`,
-  );
+  throw unusableConfig(path);
 }
 
 /** Imports the server's modules on demand: a job without `--dir` should not wait for them to load. */

@@ -65,6 +65,10 @@ it('the services form a triad that survives the loss of a server', { timeout: bu
     expect(await setUp.ended(), setUp.lines.join('\n')).toBe(0);
     const [primary, ...others] = await Promise.all(Object.values(servers).map(start));
     expect(await until(`a seat after the ${up} start`, job)).toBe('seated\n');
+    // The second start has this webhook. Its port is the last server's, which refuses plain HTTP.
+    const addWebhook = `echo http://127.0.0.1:7431/sesame | ${setup.entrypoint?.join(' ')} webhook slack
+      stat -c %a /etc/lic/webhook.url /etc/lic/primary/config.yaml; grep -c urlFile /etc/lic/primary/config.yaml`;
+    expect(await system.sh(addWebhook, await launchOf(system, setup))).toBe('600\n600\n1\n');
     await primary?.stop('SIGKILL');
     expect(await until('a seat without the primary', job)).toBe('seated\n');
     expect(await Promise.all(others.map((server) => server.stop('SIGTERM')))).toEqual([0, 0]);

@@ -69,6 +69,11 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     await using server = await system.startUnit('lic');
     expect(await serves()).toContain(productVersion);
 
+    expect(await system.sh('stat -c "%U:%G %a" /etc/lic/config.yaml')).toBe('root:lic 640\n');
+    const status = await system.sh('lic status 2>&1', { user: 'nobody' });
+    expect(status).toContain(productVersion);
+    expect(status).not.toMatch(/not verified|public copy/);
+
     await system.sh('env | grep ^LIC_ >>/etc/default/lic-agent', { env });
     await using agent = await system.startUnit('lic-agent');
     await agent.line('LIC_AGENT=/run/lic/agent.sock');
@@ -105,7 +110,7 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
   it('keeps keys and data through an upgrade, a removal and a purge', async () => {
     const kept = () =>
       system.sh(
-        'find /var/lib/lic /etc/lic -type f ! -path /etc/lic/config.yaml | sort | xargs sha256sum; stat -c %U /etc/lic',
+        'find /var/lib/lic /etc/lic -type f ! -path "/etc/lic/config*.yaml" | sort | xargs sha256sum; stat -c %U /etc/lic',
       );
     const before = await kept();
     await system.sh('dpkg -i /tmp/lic.deb && apt-get remove -y lic && grep ^license: /etc/lic/config.yaml');

@@ -113,6 +113,16 @@ it('the optional values reach their objects', () => {
   expect(find('Service', 'acme-2').metadata.annotations).toEqual({ internal: 'true', address: '10.0.0.1' });
 });
 
+const withWebhook = (webhook: object) => ({ config: { alerts: { webhooks: [webhook] } } });
+
+it.each([
+  { urlFile: '/etc/lic/files/webhook.url', format: 'slack' },
+  { url: 'https://events.example.com', format: 'pagerduty', routingKeyFile: '/etc/lic/files/key' },
+  { url: 'https://alerts.example.com', tokenFile: '/etc/lic/files/token' },
+])('a webhook without a secret in the values reaches the configuration: %j', (webhook) => {
+  expect(parse(render(withWebhook(webhook)).config).alerts.webhooks).toEqual([webhook]);
+});
+
 it.each([
   ["'replicas' not allowed", { replicas: 5 }],
   ['/image/repository', { image: {} }],
@@ -124,6 +134,8 @@ it.each([
   ['servers[0].nodePort', { service: { type: 'NodePort' } }],
   ['/service/loadBalancerSourceRanges/0', { service: { loadBalancerSourceRanges: [''] } }],
   ['passwordFile: /etc/lic/files/etcd-password', { config: { consensus: { kind: 'etcd', password: 'secret' } } }],
+  ['urlFile: /etc/lic/files/webhook.url', withWebhook({ url: 'https://chat.example.com/hooks/abc' })],
+  ['webhooks[0].url would be visible', withWebhook({ url: 'https://a:b@alerts.example.com', format: 'alertmanager' })],
   ['config.data is set by the chart', { config: { data: '/tmp' } }],
 ])('wrong values are refused with: %s', (message, values) => {
   expect(() => render(values)).toThrow(message);

@@ -27,9 +27,11 @@ it('upgrades the previous release after lic setup, and rolls back', { timeout },
   await server.sh(`sudo apt install -y ca-certificates ./old.deb
     sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
     sudo lic setup https://licenses.acme.example ${await acme.sell('example')} --servers lic1.example.com`);
-  const config = () => server.sh('stat -c "%U %a" /etc/lic /etc/lic/config.yaml; cat /etc/lic/config.yaml');
+  const config = () => server.sh('stat -c "%U %a" /etc/lic /etc/lic/config.yaml; sudo cat /etc/lic/config.yaml');
   const pid = () => server.sh('systemctl show -P MainPID lic');
-  const [configured, oldPid] = [await config(), await pid()];
+  // An upgrade makes the configuration private, and changes nothing else.
+  const configured = (await config()).replace('lic 644', 'lic 600');
+  const oldPid = await pid();
 
   // Standard input is closed, so a prompt fails the command. A changed template is what would cause one.
   await server.put('next.deb', await readFile(await laterPackage('deb')));

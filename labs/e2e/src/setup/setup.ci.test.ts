@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
@@ -54,6 +55,9 @@ it('sets up a triad despite a replaced machine, Ctrl-C and a crash of the servic
   await using third = new LicProcess(...member(key, 3));
   for (const one of [first, second, third]) await one.line(ready);
 
+  const commandLine = execFileSync('ps', ['-ww', '-o', 'args=', '-p', String(third.pid)], { encoding: 'utf8' });
+  expect(commandLine).toContain(`setup ${vendor.url} *** --dir`);
+  expect(commandLine).not.toContain(key);
   expect(await status()).toMatchObject({ open: true, pools: [{ count: 25 }] });
   const admins = await ask('admin', 'list', '--json', '--token-file', site.at('lic1/admin.secret'));
   expect(JSON.parse(admins.stdout).administrators).toHaveLength(1);

@@ -94,8 +94,8 @@ it('three services keep their seats through a crash, a stop under load and a res
     const output = await succeeded('service', 'install', '-c', configOf(name), '--json');
     expect(JSON.parse(output)).toMatchObject({ ok: true, service: name, wasRunning: false });
     expect(await logOf(name)).toContain('{"ready":true');
-    for (const secret of ['identity.key', 'data\\admin.token']) await expectAccess(name, secret);
-    await expectAccess(name, 'config.yaml', [users]);
+    for (const secret of ['identity.key', 'config.yaml', 'data\\admin.token']) await expectAccess(name, secret);
+    await expectAccess(name, 'config.public.yaml', [users]);
   }
   expect((await machine.host('query', 'lic-b')).output).toBe(
     `running\n"${programDirectory}\\lic-service-host.exe" run lic-b "${configOf('lic-b')}"\nNT SERVICE\\lic-b\n`,

@@ -38,5 +38,12 @@ last one, so their links don't depend on a load balancer or on the site's DNS.
 {{- range keys .Values.config }}
   {{- if hasKey $own . }}{{ fail (printf "config.%s is set by the chart" .) }}{{ end }}
 {{- end }}
+{{- /* The configuration is an annotation of the pods. PagerDuty's URL is public, and so is one that needs a token. */}}
+{{- range $at, $webhook := dig "alerts" "webhooks" list .Values.config }}
+  {{- $isPublic := or .tokenFile (has (.format | default "json") (list "pagerduty" "alertmanager")) }}
+  {{- if and .url (or (not $isPublic) (contains "@" .url)) }}
+    {{- fail (printf "config.alerts.webhooks[%d].url would be visible to whoever can read pods. Put it into the Secret of filesSecret, and write instead: urlFile: /etc/lic/files/webhook.url" $at) }}
+  {{- end }}
+{{- end }}
 {{- merge $own .Values.config (dict "vendorKey" "/etc/lic/license/vendor.pub") | toYaml }}
 {{- end }}

@@ -92,7 +92,7 @@ async function addWithNewSecret(access: Access, options: AddOptions): Promise<nu
   return administering(options, async (ask) => {
     using interrupted = untilInterrupted();
     // The secret is written first, so that no role is assigned to a secret that is then lost.
-    if (out !== undefined) await writeNew(out, `${secret}\n`, 0o600);
+    if (out !== undefined) await writeNew(out, `${secret}\n`, 'private');
     const answer = await ask({ verb: 'adminAdd', key, ...access }, interrupted.signal).catch(async (error: unknown) => {
       if (!isOutcomeUnknown(error)) {
         if (out !== undefined) await rm(out, { force: true });

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
-import { rm, writeFile } from 'node:fs/promises';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
+import { replaceFile } from '../../files/replace-file.ts';
 import { printError } from '../../output/print.ts';
 import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
@@ -22,7 +23,7 @@ async function openThroughFile(url: string): Promise<AsyncDisposable> {
   const directory = makeTemporaryDirectory('lic-console-');
   const file = join(directory, 'console.html');
   const escaped = url.replaceAll(/[&"<>]/g, (character) => `&#${character.charCodeAt(0)};`);
-  await writeFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${escaped}">`, { mode: 0o600 });
+  await replaceFile(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${escaped}">`, 'private');
   const opener = process.env['BROWSER'] || (openers[process.platform] ?? 'xdg-open');
   const { LIC_ADMIN_TOKEN: _secret, ...env } = process.env;
   spawn(opener, [file], { env, stdio: 'ignore', detached: true })

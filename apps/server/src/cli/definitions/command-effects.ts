@@ -101,6 +101,7 @@ export const commandEffects: Readonly<Record<string, Effect>> = {
     `The configuration was written. To check it, run \`lic serve --check -c ${quoted(String(options['config']))}\`.`,
   schema: 'reads',
   'site add': made("The vendor's server was configured. To see its state, run `lic status --all`."),
+  'site protect': made('The configurations are private.'),
   'service install': made('The service is installed and running.'),
   'service uninstall': made('The service is no longer installed.'),
   serve: madeWith(['reread'], 'The server reloaded its configuration.'),

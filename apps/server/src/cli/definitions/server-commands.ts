@@ -8,7 +8,7 @@ import { collect, ipAddress, port } from './options.ts';
 export function addServerCommands({ addCommand, runs }: CommandLine): void {
   addCommand(
     'setup <url> <key>',
-    'register this machine with the vendor using a license key, then configure and start its license server',
+    'register this machine with the vendor using a license key, then configure and start its license server. If the key is -, it is read from standard input',
   )
     .option(
       '--servers <list>',
@@ -78,7 +78,8 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
   addCommand('schema', 'print the JSON Schema of a kind of file, for editors and validators')
     .addArgument(new Argument('<kind>', 'the kind of file').choices(schemaKinds))
     .action(runs(() => import('../servers/schema.ts'), 'printSchema'));
-  addCommand('site', "run several vendors' license servers on the same machines")
+  const site = addCommand('site', "run several vendors' license servers on the same machines");
+  site
     .command('add <license>')
     .description(
       "configure and start a server for an additional vendor on this machine, using free ports and the existing server's settings",
@@ -102,6 +103,16 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
     .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
+  site
+    .command('protect')
+    .description("make this machine's configurations private, and update the public copies that other accounts read")
+    .option(
+      '-c, --config <file>',
+      'the configuration file of the first server that was set up on this machine',
+      services.firstConfig,
+    )
+    .option('--json', 'print single-line JSON')
+    .action(runs(() => import('../servers/site-protect.ts'), 'siteProtect'));
   const service = addCommand('service', 'install and remove the Windows service (preview)');
   const serviceConfig = "the service's configuration (default: %ProgramData%\\lic\\config.yaml)";
   service

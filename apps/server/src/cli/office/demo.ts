@@ -1,9 +1,9 @@
 import { rmSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ed25519Scheme } from '@lic/core';
 import { Office } from '@lic/vendor';
 import { type CallContext, consoleCommand, fillDemo, roles, runCall } from '@lic/vendor/internal';
+import { replaceFile } from '../../files/replace-file.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
@@ -25,7 +25,7 @@ export async function makeDemo(): Promise<{ office: string; keyFile: string; acc
   process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
   const [path, keyFile] = [join(directory, 'office'), join(directory, 'vendor.key')];
   const { privateKeyPem } = await ed25519Scheme.generate();
-  await writeFile(keyFile, privateKeyPem, { mode: 0o600 });
+  await replaceFile(keyFile, privateKeyPem, 'private');
   const office = await Office.create(path, { vendor: 'demo' });
   await using _ = office.store;
   const { key: licenseKey } = await fillDemo(office, privateKeyPem);

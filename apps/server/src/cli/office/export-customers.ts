@@ -18,7 +18,7 @@ export async function exportCustomers({ out, withKeys = false, ...options }: Exp
   await checkOutput(out, 'customers');
   await using local = await openLocalOffice(options);
   const rows = await exportRows(local.office, { withKeys });
-  await writeOutput(out, writeCustomers(rows), 0o600);
+  await writeOutput(out, writeCustomers(rows), 'private');
   print(plain(`Wrote ${customersIn(rows)} in ${plural(rows.length, 'row')} to ${out}.`));
   if (!withKeys) {
     print('License keys were not exported. To include them, add --with-keys.');

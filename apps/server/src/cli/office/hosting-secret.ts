@@ -15,7 +15,7 @@ export async function hostingSecret({ out, ...options }: SecretOptions & { reado
   const { secret, generation } = await api.call('hostingSecret', {});
   // The call may have created the office's own secret, so this check comes after it.
   await assertReplaceable(out);
-  await writeOutput(out, `${secret}\n`, 0o600);
+  await writeOutput(out, `${secret}\n`, 'private');
   print(
     plain(`Wrote the hosting secret (generation ${generation}) to ${out}. Pass it to \`lic hosting serve --secret\`.`),
   );

@@ -3,6 +3,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
+import type { FileAccess } from '@lic/runtime/internal/files';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -68,7 +69,7 @@ function licensesIn(text: string): License[] {
 }
 
 /** Writes the file that `--out` names. */
-export async function writeOutput(path: string, text: string, mode?: number): Promise<void> {
+export async function writeOutput(path: string, text: string, mode?: FileAccess): Promise<void> {
   await asInvoker(() => replaceFile(path, text, mode)).catch((cause: unknown) => {
     throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   });

@@ -7,6 +7,7 @@ import { SharedWork } from '@lic/server-app';
 import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
+import { keepConfigPrivate } from '../../daemon/config-privacy.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
 import { takeFirstStart } from '../../daemon/first-start.ts';
@@ -117,6 +118,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     const needsAdministrator = code === 'ADDRESS_INVALID' || advice !== undefined;
     return await exitSoon(needsAdministrator ? 2 : 1, runtime);
   }
+  void keepConfigPrivate(options.config, config, logger);
   // A start needs only some of the files, and must not wait for the disk of the usage record.
   void logDeniedFiles(config, logger);
   // Node's own listener writes synchronously. There is none with `--no-warnings`.
@@ -185,6 +187,7 @@ async function reload(path: string, { config, live, logger }: Running): Promise<
     const next = await readServerConfig(path);
     await live.reload(next);
     logger.setLevel(next.logLevel);
+    await keepConfigPrivate(path, next, logger);
     const others = (Object.keys({ ...config, ...next }) as (keyof ServerConfig)[]).filter(
       (key) => !rereadKeys.has(key) && !isDeepStrictEqual(config[key], next[key]),
     );

@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { writePublicCopy } from '../../config/private-config.ts';
 import { readServerConfig } from '../../config/server-config.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
 import { checkFirewall } from '../../site/setup/check-firewall.ts';
 import { printFindings } from '../../site/setup/finding.ts';
@@ -26,6 +29,10 @@ export async function installService(options: ServiceOptions): Promise<number> {
       `${path} does not exist. If the configuration in that directory has another name, rename it. Otherwise create it with \`lic setup\` or \`lic init -c ${quoted(path)}\`.`,
     );
   const config = await readServerConfig(path);
+  // Anybody may have put something at the copy's path until the directory is protected.
+  for (const secret of [config.identity, config.data]) services.assertPrivate(path, secret);
+  services.prepare(path);
+  await writePublicCopy(path, await readText(path, fileKinds.configuration));
   startService(path, config);
   const findings = await checkFirewall(config.listen);
   if (options.json === true) {

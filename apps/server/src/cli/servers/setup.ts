@@ -1,4 +1,5 @@
 import { dirname, resolve } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError } from '@lic/interfaces';
@@ -80,7 +81,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   if (options.json === true) printAsProgress();
   checkedVendorUrl(url);
   namedProxy(options);
-  const key = keyToSend(typedKey);
+  const key = keyToSend(typedKey === '-' ? (await text(process.stdin)).trim() : typedKey);
   const first = firstConfigIn(options.dir);
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && serviceOf(first) !== undefined && services.isAvailable;
@@ -217,7 +218,7 @@ async function readAnswer(path: string): Promise<Issued> {
 
 async function writeRequest(request: ServerBody<'register'>, { url, json }: Run['task']): Promise<number> {
   const path = resolve(`lic-request-${request.rank}.json`);
-  await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 0o600));
+  await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 'private'));
   print(plain(`This machine is server ${request.rank} of: ${request.servers.join(', ')}`));
   print(plain(`Wrote ${path}, which contains your key. Submit each server's request at ${url}`));
   print(

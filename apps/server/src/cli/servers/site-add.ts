@@ -1,4 +1,3 @@
-import { stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
 import { portIn } from '../../config/address.ts';
@@ -65,9 +64,7 @@ async function configure(given: GivenLicense, options: SiteAddOptions) {
   await readBytes(config.identity, fileKinds.key);
   using _account = await actAsOwnerOf(config.identity);
   const draft = await draftVendor(first, given, options);
-  // The settings that are taken over may have secrets, such as the URL of a webhook.
-  const { mode } = await stat(first);
-  const files = { ...draft, config: draft.path, licenseText: given.licenseText, mode };
+  const files = { ...draft, config: draft.path, licenseText: given.licenseText };
   const written = await checkAndWrite(files, options);
   return written && { ...draft, ...written };
 }

@@ -3,12 +3,13 @@ import { endText } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/internal/api';
 import { readServerConfig } from '../../config/server-config.ts';
-import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
+import { closedDirectories, firstConfigPath, siteMembers } from '../../config/site-members.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
+import { sourceOf } from '../../remote/default-servers.ts';
 import { describeFailure, unwrapped } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions, transportsWith } from '../../remote/server-list.ts';
 import { isServerTooOld } from '../../remote/server-release.ts';
-import { askSite, surveyTriads, triadsIn } from '../../remote/site-survey.ts';
+import { askSite, reachOf, surveyTriads, triadsIn } from '../../remote/site-survey.ts';
 import { rememberedSite, rememberSite } from '../../site/vendors/remembered-site.ts';
 
 /** Options of `lic status --all`. */
@@ -27,8 +28,17 @@ export async function siteStatus(options: SiteStatusOptions): Promise<number> {
 }
 
 async function configuredTriads(path: string): Promise<readonly SiteTriad[]> {
-  const first = firstConfigPath(path, await readServerConfig(path));
-  return surveyTriads(await siteMembers(first, resolve(path)), transportsWith());
+  const first = firstConfigPath(path, await readServerConfig(await sourceOf(path)));
+  const members = await siteMembers(first, resolve(path));
+  const triads = await surveyTriads(members, transportsWith());
+  const closed = await closedDirectories(first);
+  if (closed.length === 0) return triads;
+  // This machine's server can read the configurations that this account can't.
+  const own = members.filter(({ isOwn }) => isOwn).map((member) => reachOf(member, transportsWith()));
+  const listed = triadsIn((await Promise.all(own.map(({ servers, access }) => askSite(servers, access)))).flat());
+  if (listed.length === 0)
+    printError(plain(`The list may be incomplete, because this account can't read ${closed.join(', ')}.`));
+  return [...triads, ...listed.filter(({ vendor }) => !triads.some((known) => known.vendor === vendor))];
 }
 
 async function askedTriads(options: ServerListOptions): Promise<readonly SiteTriad[]> {

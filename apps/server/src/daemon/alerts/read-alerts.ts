@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import type { AlertChannel, AlertOptions } from '@lic/server-app';
-import type { AlertsConfig } from '../../config/alerts-config.ts';
+import { type AlertsConfig, webhookUrlSchema } from '../../config/alerts-config.ts';
 import { readSecret, readTrust } from '../../config/read-credentials.ts';
 import { mailAlert } from './email.ts';
 import { postAlert, type Webhook } from './webhook.ts';
@@ -23,8 +24,9 @@ export async function readAlerts(config: AlertsConfig): Promise<AlertOptions> {
 
 function webhookChannels({ webhooks }: AlertsConfig, trust: Trust): Promise<readonly AlertChannel[]> {
   return Promise.all(
-    webhooks.map(async ({ url: text, format, tokenFile, routingKeyFile, severity }, at): Promise<AlertChannel> => {
-      const url = new URL(text);
+    webhooks.map(async (webhook, at): Promise<AlertChannel> => {
+      const { format, tokenFile, routingKeyFile, severity } = webhook;
+      const url = await urlOf(webhook, `alerts.webhooks[${at}].urlFile`);
       const token = tokenFile && (await readSecret(`alerts.webhooks[${at}].tokenFile`, tokenFile));
       const routingKey = routingKeyFile && (await readSecret(`alerts.webhooks[${at}].routingKeyFile`, routingKeyFile));
       const { keeps } = webhookFormats[format];
@@ -39,6 +41,17 @@ function webhookChannels({ webhooks }: AlertsConfig, trust: Trust): Promise<read
         send: (alert, signal, lookup) => postAlert({ url, format, token, routingKey, trust }, alert, signal, lookup),
       };
     }),
+  );
+}
+
+async function urlOf({ url, urlFile }: AlertsConfig['webhooks'][number], key: string): Promise<URL> {
+  const text = urlFile === undefined ? url : await readSecret(key, urlFile);
+  const parsed = webhookUrlSchema.safeParse(text);
+  if (parsed.success) return new URL(parsed.data);
+  // The text is not quoted, since it may be a secret with a typo.
+  throw new LicError(
+    'CONFIG_INVALID',
+    `${key}: ${urlFile} does not contain a URL that begins with https:// or http://.`,
   );
 }
 

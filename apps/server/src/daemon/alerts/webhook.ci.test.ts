@@ -27,6 +27,24 @@ async function send(webhook: { url: string; format?: string; tokenFile?: string 
   await channel?.send({ ...sampleAlert, ...changes }, new AbortController().signal);
 }
 
+it("reads a webhook's URL from a file, and quotes no wrong one", async () => {
+  using fake = await startFakeService('slack');
+  await writeFile(directory.at('url'), `${fake.origin}/hooks/sesame\n`);
+  const [channel] = await read({ urlFile: 'url', format: 'slack' });
+  await channel?.send(sampleAlert, new AbortController().signal);
+  expect(fake.shown).toHaveLength(1);
+  for (const [webhook, expected] of [
+    [{ urlFile: 'other' }, 'does not contain a URL'],
+    [{ urlFile: 'https://chat.example.com/sesame' }, 'not the URL itself'],
+    [{ urlFile: 'url', url: 'https://chat.example.com/sesame' }, 'either url or urlFile'],
+    [{}, 'either url or urlFile'],
+  ] as const) {
+    const message = await Promise.resolve(webhook).then(read).then(String, errorMessage);
+    expect(message).toContain(expected);
+    expect(message).not.toContain('sesame');
+  }
+});
+
 const resolved = { state: 'resolved', until: '2027-03-01T09:00:00.000Z' } as const;
 
 describe.each(['slack', 'teams', 'google-chat', 'pagerduty'] as const)('a fake of %s', (format) => {

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { originalCommandLine } from '../../system/command-line-secrets.ts';
 
 // Node decodes its arguments and environment as UTF-8, and replaces every invalid byte. Linux keeps the originals.
 
@@ -7,7 +8,8 @@ const replacement = '\uFFFD';
 /** The strings of a file in `/proc/self`, or none if it can't be read. */
 export function ownStrings(file: 'cmdline' | 'environ'): readonly Buffer[] {
   try {
-    const strings = readFileSync(`/proc/self/${file}`, 'latin1').split('\0').slice(0, -1);
+    const bytes = file === 'cmdline' ? originalCommandLine() : readFileSync('/proc/self/environ');
+    const strings = (bytes?.toString('latin1') ?? '').split('\0').slice(0, -1);
     return strings.map((text) => Buffer.from(text, 'latin1'));
   } catch {
     return [];

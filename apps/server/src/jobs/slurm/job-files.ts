@@ -71,7 +71,7 @@ export class JobFiles {
   /** Tells `lic-prolog`, which can't read the configuration, how long to wait and for which vendors. */
   publishSettings(waitMs: number, vendors: readonly string[]): Promise<void> {
     const seconds = Math.ceil((waitMs + answerGraceMs) / 1_000);
-    return replaceFile(join(this.#directory, 'settings'), `${seconds} ${vendors.join(' ')}\n`, 0o600);
+    return replaceFile(join(this.#directory, 'settings'), `${seconds} ${vendors.join(' ')}\n`, 'private');
   }
 
   async variablesOf(run: string): Promise<JobVariables> {
@@ -106,7 +106,7 @@ export class JobFiles {
   }
 
   #write(name: string, value: object): Promise<void> {
-    return replaceFile(join(this.#directory, name), JSON.stringify(value), 0o600);
+    return replaceFile(join(this.#directory, name), JSON.stringify(value), 'private');
   }
 
   async #read<Value>(name: string, schema: z.ZodType<Value>): Promise<Value | undefined> {

@@ -67,7 +67,7 @@ export async function writeBackup<Verified>(
     for await (const lines of pages) if (lines.length > 0) yield `${lines.join('\n')}\n`;
   }
   try {
-    return await replaceFileWith(path, { runtime, draft, mode: 0o600 }, async (file) => {
+    return await replaceFileWith(path, { runtime, draft, mode: 'private' }, async (file) => {
       await pipeline(texts(), createGzip(), (packed: AsyncIterable<Uint8Array>) => writeFile(file, packed));
       return verify(draft);
     });

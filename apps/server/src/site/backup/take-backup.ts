@@ -1,5 +1,6 @@
-import { copyFile } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
+import { replaceFile } from '../../files/replace-file.ts';
 import { connect, tokenMissing } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { isServerTooOld } from '../../remote/server-release.ts';
@@ -93,7 +94,7 @@ async function verify(draft: string, { file, isDamageAccepted }: Task): Promise<
   const previous = await readBackup(file).catch(() => undefined);
   if (previous?.damage !== null) return { backup };
   const keptAs = `${file}.${previous.head.takenAt.slice(0, 10)}.undamaged`;
-  await copyFile(file, keptAs);
+  await replaceFile(keptAs, createReadStream(file), 'private');
   return { backup, keptAs };
 }
 

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
 import { type License, verifyLicenses } from '@lic/core';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
@@ -43,7 +42,7 @@ async function draft({ first, site, name, servers: list }: SetupTask, given: Giv
   const isFree = licensed.every(({ address }) => !used.has(portIn(address)));
   const servers = list ?? (isFree ? licensed.map(({ address }) => address).join() : undefined);
   const drafted = await draftVendor(first, given, { name, servers });
-  return { ...drafted, config: drafted.path, licenseText: given.licenseText, mode: (await stat(first)).mode };
+  return { ...drafted, config: drafted.path, licenseText: given.licenseText };
 }
 
 /** A list may give the servers other addresses than the license has, but not each other's. */

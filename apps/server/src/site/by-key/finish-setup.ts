@@ -169,7 +169,7 @@ async function addAdministrator(server: OwnServer, path: string): Promise<object
     const { result } = await server.ask({ verb: 'admins' });
     if (result.administrators.length > 0) return result;
     if (!existsSync(path))
-      await replaceFile(path, `${Buffer.from(runtime.random(secretBytes)).toString('base64url')}\n`, 0o600);
+      await replaceFile(path, `${Buffer.from(runtime.random(secretBytes)).toString('base64url')}\n`, 'private');
     const { publicKey: key } = await adminKeyOf((await readFile(path, 'utf8')).trim());
     // This process may be acting as the server's account.
     const user = process.env['SUDO_USER'] ?? process.env['USER'] ?? userName();

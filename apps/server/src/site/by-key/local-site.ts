@@ -99,5 +99,5 @@ export async function readRecord(config: string): Promise<SetupRecord | undefine
 
 /** Saves the record privately, since the proxy may have a password. */
 export function writeRecord(config: string, record: SetupRecord): Promise<void> {
-  return replaceFile(recordPath(config), `${JSON.stringify(record, null, 2)}\n`, 0o600);
+  return replaceFile(recordPath(config), `${JSON.stringify(record, null, 2)}\n`, 'private');
 }

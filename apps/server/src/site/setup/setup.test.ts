@@ -59,10 +59,10 @@ describe('lic init', () => {
     expect((await site.init(2, '--no-web')).code).toBe(0);
   });
 
-  it('fills in a sample, overwrites a configuration only if forced, and keeps other keys and the file mode', {
+  it('fills in a sample, overwrites a configuration only if forced, and keeps other keys, and makes it private', {
     tags: 'slow',
   }, async () => {
-    await writeFile(config, '#license: acme.lic\ndata: elsewhere\nlogLevel: warn\n', { mode: 0o600 });
+    await writeFile(config, '#license: acme.lic\ndata: elsewhere\nlogLevel: warn\n', { mode: 0o644 });
     expect((await site.init(2)).code).toBe(0);
     expect(await site.init(2, '--no-web')).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') });
     expect((await site.init(2, '--force')).code).toBe(0);

@@ -2,6 +2,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
+import { writeConfig } from '../../config/private-config.ts';
 import { parseServerConfig } from '../../config/server-config.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -26,8 +27,6 @@ export interface ServerFiles {
   readonly isRepeat?: boolean;
   /** A key to check, and to copy to the configuration's `identity`. */
   readonly identityFrom?: string;
-  /** The mode of a new configuration. */
-  readonly mode?: number;
 }
 
 interface WriteOptions {
@@ -47,7 +46,7 @@ const forceAdvice = 'Fix the errors, or use --force to write the configuration a
 
 /** Checks a new server's files and shows the findings. Writes the files, or else resolves to undefined. */
 export async function checkAndWrite(
-  { config, yaml, licenseText, isRepeat, identityFrom, mode }: ServerFiles,
+  { config, yaml, licenseText, isRepeat, identityFrom }: ServerFiles,
   { force = false, json = false, advice = forceAdvice }: WriteOptions,
 ): Promise<Written | undefined> {
   const license = join(dirname(config), licenseName);
@@ -66,11 +65,16 @@ export async function checkAndWrite(
   }
   prepareDirectory(dirname(config));
   const changed = !(await hasText(config, yaml)) || !(await hasText(license, licenseText));
-  await write(license, licenseText);
-  if (identityFrom !== undefined)
-    await write(parsed.identity, (await readPrivateKey(identityFrom)).privateKeyPem, 0o600);
+  await write(license, async () => {
+    await replaceFile(license, licenseText, statSync(license, { throwIfNoEntry: false })?.mode);
+    await services.keepReadable(license);
+  });
+  if (identityFrom !== undefined) {
+    const { privateKeyPem } = await readPrivateKey(identityFrom);
+    await write(parsed.identity, () => replaceFile(parsed.identity, privateKeyPem, 'private'));
+  }
   await writeSchemaFor('config', config);
-  await write(config, yaml, mode);
+  await write(config, () => writeConfig(config, yaml));
   return { license, findings, changed };
 }
 
@@ -78,12 +82,10 @@ async function hasText(path: string, text: string): Promise<boolean> {
   return (await readFile(path, 'utf8').catch(() => undefined)) === text;
 }
 
-/** A file that is replaced keeps its mode, since a configuration may have passwords. */
-async function write(path: string, text: string, mode?: number): Promise<void> {
+async function write(path: string, replace: () => Promise<void>): Promise<void> {
   try {
     await makeDirectory(dirname(path));
-    await replaceFile(path, text, statSync(path, { throwIfNoEntry: false })?.mode ?? mode);
-    await services.keepReadable(path);
+    await replace();
   } catch (error) {
     throw usageError(`${path} can't be written: ${errorMessage(error)}`);
   }

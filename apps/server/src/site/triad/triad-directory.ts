@@ -167,5 +167,5 @@ async function writeServer({ server, yaml }: ServerDraft, licensePath: string, t
   await privateDirectory(dirname(server.configPath));
   // Later the server updates its file from the log.
   if (!(await exists(licensePath))) await replaceFile(licensePath, text);
-  await replaceFile(server.configPath, yaml);
+  await replaceFile(server.configPath, yaml, 'private');
 }

@@ -64,7 +64,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     await writeFile(site.at(1, 'hook.token'), 'secret');
     const hook = '{ url: "http://127.0.0.1:1/", tokenFile: hook.token }';
     await appendFile(first, `alerts: { after: 5m, webhooks: [${hook}] }\nlease: 2h\n`);
-    await chmod(first, 0o640);
+    await chmod(first, 0o644);
     port = await freeBasePort();
     const servers = site.ranks.map(async (rank) => {
       const { publicKey: key } = await readIdentity(site.at(rank, 'identity.key'));
@@ -115,7 +115,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     });
     expect(config.lease).toBeUndefined();
     expect(config.listen.map(portIn)).toEqual([port, port + 1]);
-    expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o640]);
+    expect([firstConfigPath(path, config), await modeOf(path)]).toEqual([first, 0o600]);
     expect(await modeOf(config.identity)).toBe(0o600);
     expect(await readFile(first, 'utf8')).toBe(before);
     expect(JSON.parse((await add('--json')).stdout)).toMatchObject({ ok: true, changed: false });

@@ -6,7 +6,7 @@ import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
-import { siteMembers, vendorConfigName } from '../../config/site-members.ts';
+import { reservedNames, siteMembers, vendorConfigName } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
 import { readText } from '../../files/read-file.ts';
@@ -91,9 +91,6 @@ function holdsUpgrade(path: string): Promise<boolean> {
     .then((text) => z.object({ holdUpgrade: z.literal(true) }).safeParse(parseYaml(text)).success)
     .catch(() => false);
 }
-
-/** The first vendor's server has directories of these names where those of a further vendor are. */
-const reservedNames: ReadonlySet<string> = new Set(['data', 'log', 'usage']);
 
 /** The directory of a further vendor. Its name is also that of its service. */
 export function directoryOf(first: string, vendor: string, name = vendor.replaceAll(/[^\w-]+/g, '-')): string {

@@ -21,7 +21,7 @@ export async function rememberSite(servers: readonly KnownServer[], triads: read
   const path = pathFor(servers);
   if (path === undefined) return;
   await makeDirectory(dirname(path))
-    .then(() => replaceFile(path, JSON.stringify({ triads }), 0o600))
+    .then(() => replaceFile(path, JSON.stringify({ triads }), 'private'))
     .catch(() => {});
 }
 

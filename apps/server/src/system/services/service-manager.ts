@@ -45,7 +45,7 @@ export interface ServiceManager {
   prepare(config: string): void;
   /** Throws if other users can access this key or data directory of a configuration, and `prepare` won't change that. */
   assertPrivate(config: string, path: string): void;
-  /** Lets all users read a service's configuration, license or vendor key that has been replaced. Never rejects. */
+  /** Lets all users read a service's public copy, license or vendor key that has been replaced. Never rejects. */
   keepReadable(path: string): Promise<void>;
   /** Makes the service start at boot. Idempotent. */
   install(config: string): void;

@@ -2,11 +2,12 @@ import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces/internal';
 import { type DraftFileSystem, replaceAtomically } from '../files/atomic-replacement.ts';
+import { createFile, type FileAccess } from './create-file.ts';
 
 interface ReplaceOptions {
   readonly runtime: BusyFileOptions['runtime'];
-  /** The new file's mode, less the umask. Default 0o666. */
-  readonly mode?: number | undefined;
+  /** Default 0o666. */
+  readonly mode?: FileAccess | undefined;
   /** The temporary file. Default: `.NAME.new` beside the file. */
   readonly draft?: string;
   /** Whether the directory is synced, which needs the permission to read it. Default true. */
@@ -20,7 +21,7 @@ export function replaceFileWith<Value>(
   write: (file: FileHandle) => Promise<Value>,
 ): Promise<Value> {
   const disk: DraftFileSystem<FileHandle> = {
-    open: (name) => open(name, 'wx', mode),
+    open: (name) => createFile(name, mode, runtime),
     rename: (from, to) => moveFile(from, to, runtime),
     remove: (name) => rm(name, { force: true }),
     syncFolder: syncDirectory,

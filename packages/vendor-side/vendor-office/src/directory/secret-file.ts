@@ -55,7 +55,7 @@ export function readSecretFile(path: string): string {
 export function createSecretFile(path: string, text: string, runtime: Runtime): Promise<void> {
   // An office's `.gitignore` covers a draft with this ending, should a crash leave it behind.
   const draft = `${path}.new.key`;
-  return replaceFileWith(path, { runtime, mode: 0o600, draft }, (file) => file.writeFile(`${text}\n`));
+  return replaceFileWith(path, { runtime, mode: 'private', draft }, (file) => file.writeFile(`${text}\n`));
 }
 
 /** Makes git ignore a secret's file, if that is in an office's directory. */

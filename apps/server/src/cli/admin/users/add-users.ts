@@ -73,13 +73,13 @@ async function saveAndIssue(
 ) {
   const { out } = options;
   using interrupted = untilInterrupted();
-  if (out !== undefined && keys.length > 0) await writeNew(out, fileText(keys, options), 0o600);
+  if (out !== undefined && keys.length > 0) await writeNew(out, fileText(keys, options), 'private');
   const { issued, until, failure } = await issueKeys(askingUsers(ask, interrupted.signal), keys, terms);
   const uncertain = failure !== undefined && isOutcomeUnknown(failure.error) ? failure.keys : [];
   const kept = [...issued, ...uncertain];
   if (out !== undefined && kept.length < keys.length) {
     if (kept.length === 0) await rm(out, { force: true });
-    else await replaceFile(out, fileText(kept, options), 0o600);
+    else await replaceFile(out, fileText(kept, options), 'private');
   }
   if (failure === undefined) return { issued, until };
   if (kept.length === 0) throw failure.error;

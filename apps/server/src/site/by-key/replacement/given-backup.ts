@@ -1,9 +1,10 @@
-import { type FileHandle, open, rm, writeFile } from 'node:fs/promises';
+import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readServerConfig, type ServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
+import { replaceFile } from '../../../files/replace-file.ts';
 import { plain, print } from '../../../output/print.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { consequencesHeading, consequencesOf } from '../../backup/consequences.ts';
@@ -46,7 +47,7 @@ export class GivenBackup implements AsyncDisposable {
     const config = await readServerConfig(path);
     const file = restoringPath(config.data);
     using _lock = await lockDataDirectory(config.data);
-    await writeFile(file, this.#chunks(), { mode: 0o600 });
+    await replaceFile(file, this.#chunks(), 'private');
     const { backup, plan, consequences, rollback } = await restoreFrom(file, config, path);
     await rm(file);
     const facts = backupFacts(backup);

@@ -7,12 +7,12 @@ import { runtime } from '@lic/runtime';
 import { parseDocument } from 'yaml';
 import { hasSharedLog, isEtcd } from '../../../config/consensus-config.ts';
 import { carriedBackupPath, logDirectory, usageDirectory } from '../../../config/data-paths.ts';
+import { writeConfig } from '../../../config/private-config.ts';
 import { readServerConfig, type ServerConfig } from '../../../config/server-config.ts';
 import { lockDataDirectory } from '../../../daemon/data-lock.ts';
 import { fileKinds } from '../../../files/file-kinds.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
 import { readText } from '../../../files/read-file.ts';
-import { replaceFile } from '../../../files/replace-file.ts';
 import { identityName, loadOrMakeIdentity, readIdentity, writeNew } from '../../../keys/key-files.ts';
 import { readLicenses } from '../../../keys/license-input.ts';
 import { plain, print } from '../../../output/print.ts';
@@ -100,12 +100,11 @@ export async function moveDataAside({ path, keepsSavedData }: MoveAsideStep): Pr
 /** Configures a stopped server to store its log on disk. The former configuration is kept, and so is the log in etcd. */
 export async function leaveEtcd(path: string): Promise<void> {
   const text = await readText(path, fileKinds.configuration);
-  const { mode } = await stat(path);
   const former = `${path}.former-${runtime.now().toFixed(0)}`;
-  await writeNew(former, text, mode);
+  await writeNew(former, text, 'private');
   const document = parseDocument(text);
   document.delete('consensus');
-  await replaceFile(path, document.toString({ lineWidth: 0 }), mode);
+  await writeConfig(path, document.toString({ lineWidth: 0 }));
   print(plain(`Removed \`consensus\` from ${path}. The former configuration is in ${former}`));
 }
 
@@ -125,10 +124,10 @@ export async function renewIdentity(path: string, site: readonly LocalServer[]):
   } else {
     // The file is not this server's alone, so its configuration names another one.
     const name = `identity-${time}.key`;
-    await writeNew(join(dirname(path), name), (await ed25519Scheme.generate()).privateKeyPem, 0o600);
+    await writeNew(join(dirname(path), name), (await ed25519Scheme.generate()).privateKeyPem, 'private');
     const document = parseDocument(await readText(path, fileKinds.configuration));
     document.set('identity', name);
-    await replaceFile(path, document.toString({ lineWidth: 0 }), (await stat(path)).mode);
+    await writeConfig(path, document.toString({ lineWidth: 0 }));
   }
   print(
     plain(

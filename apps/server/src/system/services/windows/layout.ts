@@ -6,7 +6,7 @@ export const configName = 'config.yaml';
 
 /** The files that `lic status` and the other vendors' servers read. On Linux, all users can read them too. */
 export const isPublic = (path: string): boolean =>
-  [configName, 'license.lic', 'vendor.pub'].includes(win32.basename(path).toLowerCase());
+  ['config.public.yaml', 'license.lic', 'vendor.pub'].includes(win32.basename(path).toLowerCase());
 
 /** Windows ignores the case of paths, and accepts both kinds of slashes. `data` and `logs` are the first vendor's. */
 export function standardService(root: string, config: string): StandardService | undefined {

@@ -1,0 +1,88 @@
+// Windows ignores a file's mode, so a private file needs an ACL. Accounts are SIDs, since Windows translates their names.
+import { execFile } from 'node:child_process';
+import { readFile, rm } from 'node:fs/promises';
+import { win32 } from 'node:path';
+import { LicError } from '@lic/interfaces';
+
+const system = 'S-1-5-18';
+const administrators = 'S-1-5-32-544';
+
+/** The abbreviations that SDDL has for the accounts that may keep their access. */
+const abbreviated: Readonly<Record<string, string>> = {
+  SY: system,
+  BA: administrators,
+  LS: 'S-1-5-19',
+  NS: 'S-1-5-20',
+};
+
+/** LocalService, NetworkService, and the virtual account of a single service. */
+const serviceAccount = /^S-1-5-(?:19|20|80(?:-\d+){5})$/;
+
+const writeRight = 0x2;
+
+/**
+ * The entries for `icacls /grant` that make a new file private, or undefined if its inherited ACL is private already.
+ * A service's account keeps the access that the directory gives it, since it may be the server's.
+ *
+ * @param sddl The file's ACL. Empty if it is unknown.
+ * @param user The SID of this process's account.
+ */
+export function privateGrants(sddl: string, user: string): readonly string[] | undefined {
+  const inherited = [...sddl.matchAll(/\(X?A;[^;]*;([^;]*);[^;]*;[^;]*;([^;)]+)/g)].map(
+    ([, rights = '', sid = '']) => ({
+      sid: abbreviated[sid] ?? sid,
+      rights,
+    }),
+  );
+  const owners = new Set([user, system, administrators]);
+  const others = inherited.filter(({ sid }) => !owners.has(sid));
+  const services = others.filter(({ sid }) => serviceAccount.test(sid));
+  if (inherited.length > 0 && services.length === others.length) return undefined;
+  return [...[...owners].map((sid) => `*${sid}:F`), ...services.map(({ sid, rights }) => `*${sid}:${levelOf(rights)}`)];
+}
+
+function levelOf(rights: string): 'F' | 'M' | 'R' {
+  if (rights === 'FA') return 'F';
+  return (Number(rights) & writeRight) === 0 ? 'R' : 'M';
+}
+
+/** Restricts a new file to this account, administrators and the services of its directory. Throws `EPERM`. */
+export async function setPrivateAcl(path: string): Promise<void> {
+  const file = win32.resolve(path);
+  try {
+    const grants = privateGrants(await aclOf(file), await ownSid());
+    if (grants !== undefined) await runSystemProgram('icacls.exe', [file, '/inheritance:r', '/grant', ...grants]);
+  } catch (cause) {
+    const advice = 'Choose a directory on an NTFS volume in which you may change permissions.';
+    throw new LicError('EPERM', `A file in ${win32.dirname(file)} can't be made private. ${advice}`, { cause });
+  }
+}
+
+/** `icacls` prints translated names, but saves SDDL. */
+async function aclOf(file: string): Promise<string> {
+  const saved = `${file}.acl-${process.pid}`;
+  try {
+    await runSystemProgram('icacls.exe', [file, '/save', saved]);
+    // The first line is the file's name.
+    return (await readFile(saved, 'utf16le')).split('\n')[1] ?? '';
+  } catch {
+    return '';
+  } finally {
+    await rm(saved, { force: true });
+  }
+}
+
+async function ownSid(): Promise<string> {
+  const output = await runSystemProgram('whoami.exe', ['/user']);
+  const sid = /\sS-1(?:-\d+)+\s*$/.exec(output)?.[0];
+  if (sid === undefined) throw new Error(`whoami printed no SID: ${output}`);
+  return sid.trim();
+}
+
+/** By its full path, since Windows would search the working directory first. */
+function runSystemProgram(name: string, args: readonly string[]): Promise<string> {
+  const program = win32.join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', name);
+  return new Promise((resolve, reject) => {
+    execFile(program, args, { windowsHide: true }, (error, stdout) => (error ? reject(error) : resolve(stdout)));
+  });
+}
