@@ -1,8 +1,8 @@
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
+import { execFileAsync } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
@@ -55,7 +55,7 @@ it('sets up a triad despite a replaced machine, Ctrl-C and a crash of the servic
   await using third = new LicProcess(...member(key, 3));
   for (const one of [first, second, third]) await one.line(ready);
 
-  const commandLine = execFileSync('ps', ['-ww', '-o', 'args=', '-p', String(third.pid)], { encoding: 'utf8' });
+  const { stdout: commandLine } = await execFileAsync('ps', ['-ww', '-o', 'args=', '-p', String(third.pid)]);
   expect(commandLine).toContain(`setup ${vendor.url} *** --dir`);
   expect(commandLine).not.toContain(key);
   expect(await status()).toMatchObject({ open: true, pools: [{ count: 25 }] });
@@ -75,7 +75,8 @@ it('registers nothing while a port is taken, and keeps the wait after a wiped di
   const key = await vendor.sell('example');
   const occupant = createServer().listen(port + 1, '127.0.0.1');
   await once(occupant, 'listening');
-  const refused = await runLic(single(key)).finally(() => occupant.close());
+  // The key may also come from standard input.
+  const refused = await runLic(single('-'), {}, `${key}\n`).finally(() => occupant.close());
   expect(refused).toMatchObject({ code: 2, stdout: expect.stringContaining('the port is in use') });
   const starts: [string[], boolean][] = [
     [[], true],

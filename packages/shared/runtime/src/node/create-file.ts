@@ -1,5 +1,6 @@
 import { constants, type FileHandle, open, rm } from 'node:fs/promises';
 import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces/internal';
+import { setPrivateAcl } from './private-acl.ts';
 
 /** The mode of a new file, less the umask, or `private` for a file with a secret, which works on Windows too. */
 export type FileAccess = number | 'private';
@@ -25,7 +26,7 @@ export async function createFile(
   }
   try {
     await file.close();
-    await (await import('./private-acl.ts')).setPrivateAcl(path);
+    await setPrivateAcl(path);
     // An ACL does not affect a program that has opened the file earlier.
     const openAlone = (): Promise<FileHandle> => open(path, constants.O_WRONLY | exclusiveFlag);
     await (await retryWhileBusy(path, openAlone, { runtime, platform: process.platform })).close();

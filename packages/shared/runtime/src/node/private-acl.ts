@@ -1,5 +1,4 @@
 // Windows ignores a file's mode, so a private file needs an ACL. Accounts are SIDs, since Windows translates their names.
-import { execFile } from 'node:child_process';
 import { readFile, rm } from 'node:fs/promises';
 import { win32 } from 'node:path';
 import { LicError } from '@lic/interfaces';
@@ -80,7 +79,9 @@ async function ownSid(): Promise<string> {
 }
 
 /** By its full path, since Windows would search the working directory first. */
-function runSystemProgram(name: string, args: readonly string[]): Promise<string> {
+async function runSystemProgram(name: string, args: readonly string[]): Promise<string> {
+  // Products load this file with the client, and should not wait for a module that they never use.
+  const { execFile } = await import('node:child_process');
   const program = win32.join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', name);
   return new Promise((resolve, reject) => {
     execFile(program, args, { windowsHide: true }, (error, stdout) => (error ? reject(error) : resolve(stdout)));
