@@ -1,6 +1,7 @@
 // Windows ignores a file's mode, so a private file needs an ACL. Accounts are SIDs, since Windows translates their names.
 import { readFile, rm } from 'node:fs/promises';
 import { win32 } from 'node:path';
+import { promisify } from 'node:util';
 import { LicError } from '@lic/interfaces';
 
 const system = 'S-1-5-18';
@@ -83,7 +84,5 @@ async function runSystemProgram(name: string, args: readonly string[]): Promise<
   // Products load this file with the client, and should not wait for a module that they never use.
   const { execFile } = await import('node:child_process');
   const program = win32.join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', name);
-  return new Promise((resolve, reject) => {
-    execFile(program, args, { windowsHide: true }, (error, stdout) => (error ? reject(error) : resolve(stdout)));
-  });
+  return (await promisify(execFile)(program, args, { windowsHide: true })).stdout;
 }
