@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import postgres from 'postgres';
 import { type Host, openHost, type Statement, type Value } from './host.ts';
+import { withDefaultTls } from './tls.ts';
 
 /** The connections to whichever host of the URL is the primary. */
 export interface Connections {
@@ -19,7 +20,9 @@ const probeTimeoutMs = 5_000;
 /** Throws `OPTION_INVALID` for an invalid URL. */
 export function openConnections(url: string, timeoutMs: number): Connections {
   const { driverUrl, searchPath } = parseUrl(url);
-  const hosts = addressesOf(driverUrl).map((address) => openHost({ url: driverUrl, ...address, searchPath }));
+  const hosts = addressesOf(driverUrl).map((address) =>
+    openHost({ url: withDefaultTls(driverUrl, address.host), ...address, searchPath }),
+  );
   let lastPrimary: Host | undefined;
   let search: Promise<Host> | undefined;
 

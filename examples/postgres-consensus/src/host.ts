@@ -1,4 +1,5 @@
 import postgres from 'postgres';
+import { withTlsAdvice } from './tls.ts';
 
 export type Value = string | number | Uint8Array | Uint8Array[];
 
@@ -62,7 +63,7 @@ export function openHost(options: HostOptions): Host {
         if (cancelledWaits !== cancelledBefore) throw new Error('the wait for the synchronous standby was cancelled');
         return rows;
       } catch (error) {
-        throw isOverdue ? new Error(`no answer within ${timeoutMs / 1000} s`) : error;
+        throw isOverdue ? new Error(`no answer within ${timeoutMs / 1000} s`) : withTlsAdvice(error);
       } finally {
         clearTimeout(timer);
       }

@@ -52,6 +52,15 @@ describePostgres(
       expect(await cluster().primary.sql(sessions)).toBe('t');
     });
 
+    it('verifies a remote server unless the URL states a mode', async () => {
+      // This spelling of the loopback address counts as remote.
+      const url = (await cluster().createDatabase('remote')).replace('127.0.0.1', '[::ffff:127.0.0.1]');
+      await expect(open(url).join(record)).rejects.toThrow('sslrootcert=FILE');
+      const misnamed = `${url}?sslrootcert=${cluster().directory.at('ca.pem')}`;
+      await expect(open(misnamed).join(record)).rejects.toThrow('sslmode=verify-ca');
+      await expectAllCallsToWork(open(`${misnamed}&sslmode=verify-ca`));
+    });
+
     it('works behind PgBouncer in its own schema, and writes with synchronous_commit on', async ({ skip }) => {
       skip(whyNoPgBouncer !== undefined, whyNoPgBouncer);
       const { primary } = cluster();

@@ -56,6 +56,23 @@ const fullPoolerMessages: Readonly<Record<string, RegExp>> = {
   XX000: /EMAXCONN|MaxClientsInSessionMode|max client(?:s| connections) reached/i,
 };
 
+const unknownAuthority = "add sslrootcert=FILE to the database URL, with the certificate of the server's authority";
+
+/** What to change if the server can't be verified, by the code of Node.js or of the driver. */
+const tlsAdvice: Readonly<Record<string, string>> = {
+  CERT_SIGNATURE_FAILURE: unknownAuthority,
+  DEPTH_ZERO_SELF_SIGNED_CERT: unknownAuthority,
+  SELF_SIGNED_CERT_IN_CHAIN: unknownAuthority,
+  UNABLE_TO_GET_ISSUER_CERT: unknownAuthority,
+  UNABLE_TO_GET_ISSUER_CERT_LOCALLY: unknownAuthority,
+  UNABLE_TO_VERIFY_LEAF_SIGNATURE: unknownAuthority,
+  CERT_HAS_EXPIRED: "renew the server's certificate, or the one in sslrootcert",
+  ERR_TLS_CERT_ALTNAME_INVALID:
+    'use a host name that the certificate lists, or set sslmode=verify-ca and sslrootcert=FILE in the database URL',
+  SSL_NOT_SUPPORTED:
+    'enable TLS on the server and set sslrootcert=FILE, or, on a network that you trust, set sslmode=disable in the database URL',
+};
+
 /** Converts an error of the driver. */
 export function faultOf(error: unknown): Fault {
   if (error instanceof Fault) return error;
@@ -63,6 +80,8 @@ export function faultOf(error: unknown): Fault {
   const message = code === 'CONNECTION_DESTROYED' ? 'the host is not responding' : errorMessage(error) || code;
   // A server without room for its WAL panics with the same code, and may have written the commit before.
   if (code === '53100' && !isPanic(error)) return new Fault('diskFull', message, [code]);
+  const advice = tlsAdvice[code];
+  if (advice !== undefined) return new Fault('unavailable', `${message} (${advice})`, [code]);
   const isPoolerFull = fullPoolerMessages[code]?.test(message) === true;
   return new Fault(isPoolerFull ? 'full' : (kindsByCode[code] ?? 'unavailable'), message, [code]);
 }

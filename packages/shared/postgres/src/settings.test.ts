@@ -13,14 +13,13 @@ it('reads hosts, credentials and parameters, and asks for the primary whatever t
     user: 'ann',
     password: 'p/@ss',
     database: 'lic',
-    ssl: 'prefer',
     target_session_attrs: 'primary',
     connection: { options: '-c a=b+c' },
   };
   expect(name).toBe('postgres://db1,[::1]:6432/lic');
   expect(hosts).toMatchObject([
-    { ...each, host: ['db1'], port: 5432 },
-    { ...each, host: ['::1'], port: 6432 },
+    { ...each, host: ['db1'], port: 5432, ssl: { rejectUnauthorized: true } },
+    { ...each, host: ['::1'], port: 6432, ssl: 'prefer' },
   ]);
 });
 
@@ -33,6 +32,17 @@ it('takes what the URL lacks from the variables', () => {
   expect(settingsOf('postgres://c:3?password=q&sslmode=disable', env).hosts).toMatchObject([
     { port: 3, database: 'other', password: 'q', ssl: false },
   ]);
+});
+
+it('verifies each remote host unless the URL or a variable states a mode', () => {
+  const tlsOf = (query: string, env = {}) =>
+    settingsOf(`postgres://db,localhost,127.0.0.1,%2Frun/lic${query}`, env).hosts.map(({ ssl }) => ssl);
+  const verified = { rejectUnauthorized: true };
+  expect(tlsOf('')).toEqual([verified, 'prefer', 'prefer', false]);
+  expect(tlsOf('', { PGSSLMODE: '' })).toEqual(tlsOf(''));
+  expect(tlsOf('?sslmode=prefer')).toEqual(['prefer', 'prefer', 'prefer', false]);
+  expect(tlsOf('', { PGSSLMODE: 'disable' })).toEqual([false, false, false, false]);
+  expect(tlsOf('?sslmode=require')[0]).toMatchObject({ rejectUnauthorized: false });
 });
 
 it('reads the limit of connections from pool_max_conns', () => {

@@ -25,15 +25,14 @@ interface Address {
 }
 
 /**
- * Reads a URL as libpq does. The driver's own parser differs: its default is no TLS, it ignores `PGSSLROOTCERT`, and it
- * sends unknown parameters to the server, whose errors quote them.
+ * Reads a URL as libpq does, but verifies remote hosts by default. The driver's own parser differs: its default is no
+ * TLS, it ignores `PGSSLROOTCERT`, and it sends unknown parameters to the server, whose errors quote them.
  *
  * @throws `USAGE`. No error quotes the URL.
  */
 export function settingsOf(url: string, env: Environment = process.env): Settings {
   const parameters = withVariables(parseUrl(url), env);
   const addresses = addressesOf(parameters);
-  const ssl = tlsOf(parameters);
   const shared = {
     database: parameters.dbname,
     user: parameters.user,
@@ -47,7 +46,11 @@ export function settingsOf(url: string, env: Environment = process.env): Setting
 
   return {
     name: `postgres://${addresses.map(formatAddress).join(',')}/${parameters.dbname ?? ''}`,
-    hosts: addresses.map(({ host, port }) => ({ ...shared, host: [host], port, ssl: isSocket(host) ? false : ssl })),
+    hosts: addresses.map(({ host, port }) => {
+      // A socket has no TLS, but invalid parameters are still refused.
+      const ssl = tlsOf(host, parameters);
+      return { ...shared, host: [host], port, ssl: isSocket(host) ? false : ssl };
+    }),
     connectionsMax: connectionsMaxOf(parameters),
   };
 }

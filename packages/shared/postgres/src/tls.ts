@@ -1,8 +1,9 @@
 import type { ConnectionOptions } from 'node:tls';
 import { LicError } from '@lic/interfaces';
+import { isLoopback } from '@lic/runtime/internal/addresses';
 import { whyNoPair } from '@lic/runtime/internal/pem';
 import type postgres from 'postgres';
-import { invalidUrl, type Parameters } from './parameters.ts';
+import { invalidUrl, isSocket, type Parameters } from './parameters.ts';
 import { RevocationLists } from './revocation-lists.ts';
 import { findDefaultFile, readPemFile } from './tls-files.ts';
 
@@ -11,14 +12,14 @@ const modes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-ful
 type Mode = (typeof modes)[number];
 
 /**
- * The driver's option `ssl` for libpq's parameters. It must be passed on as it is: a copy would not see a renewed
+ * The driver's option `ssl` for one host and libpq's parameters. It must be passed on as it is: a copy would not see a renewed
  * revocation list.
  *
  * @throws `USAGE` for an invalid parameter, or a file that can't be used.
  */
-export function tlsOf(parameters: Parameters): postgres.SSL {
+export function tlsOf(host: string, parameters: Parameters): postgres.SSL {
   const { sslcert, sslcrl, sslcrldir } = parameters;
-  const mode = modeOf(parameters);
+  const mode = modeOf(host, parameters);
   if (mode === 'disable') return false;
 
   // The driver falls back to plain text only if it has no files, so a certificate or a list makes TLS mandatory.
@@ -59,9 +60,11 @@ function clientCertificateOf({ sslcert, sslkey }: Parameters): Pick<ConnectionOp
   return { cert, key };
 }
 
-function modeOf({ sslmode, sslrootcert }: Parameters): Mode {
+/** libpq's default is `prefer` for all hosts, which lets anybody on the network pose as the server. */
+function modeOf(host: string, { sslmode, sslrootcert }: Parameters): Mode {
   const isSystem = sslrootcert === 'system';
-  if (sslmode === undefined) return isSystem ? 'verify-full' : 'prefer';
+  const isLocal = isSocket(host) || isLoopback(host);
+  if (sslmode === undefined) return isLocal && !isSystem ? 'prefer' : 'verify-full';
   const mode = modes.find((known) => known === sslmode);
   if (mode === undefined) throw invalidUrl('has an invalid sslmode');
   if (isSystem && mode !== 'verify-full') throw invalidUrl('requires sslmode=verify-full for sslrootcert=system');

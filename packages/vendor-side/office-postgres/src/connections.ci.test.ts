@@ -19,6 +19,8 @@ describePostgres(
       const misnamed = `host=::ffff:127.0.0.1&${right}`;
       const expected = {
         '': 'TLS',
+        [misnamed]: 'refused',
+        'host=::ffff:127.0.0.1&sslmode=prefer': 'TLS',
         'sslmode=disable': 'plain',
         'sslmode=require': 'TLS',
         [`sslmode=require&${wrong}`]: 'refused',
@@ -42,6 +44,14 @@ describePostgres(
           );
         expect(seen, parameters).toBe(outcome);
       }
+    });
+
+    it('is verified by default if it is remote, and the error names the remedy', async () => {
+      // This spelling of the loopback address counts as remote.
+      const remote = `${await cluster().createDatabase()}?host=::ffff:127.0.0.1`;
+      await expect(open(remote).journal()).rejects.toMatchObject(unavailable('sslrootcert=FILE'));
+      const misnamed = `${remote}&sslrootcert=${cluster().directory.at('ca.pem')}`;
+      await expect(open(misnamed).journal()).rejects.toMatchObject(unavailable('sslmode=verify-ca'));
     });
 
     it('shows no password in a name or an error', async () => {
@@ -89,6 +99,9 @@ describe.skipIf(whyNoPostgres !== undefined)(`a failover (${whyNoPostgres ?? 're
       const url = await cluster.createDatabase();
       const [store, idle, signer] = [await create(url), open(url), gate()];
       await expect(open(`${url}?sslmode=require`).journal()).rejects.toMatchObject(unavailable('does not support SSL'));
+      const remote = `${url}?host=::ffff:127.0.0.1&port=${cluster.primary.port}`;
+      await expect(open(remote).journal()).rejects.toMatchObject(unavailable('sslmode=disable'));
+      expect(await open(`${remote}&sslmode=disable`).journal()).toEqual(await store.journal());
       const onlyStandby = open(`${url}?host=127.0.0.1&port=${standby.port}&target_session_attrs=any`);
       await expect(onlyStandby.journal()).rejects.toMatchObject(unavailable('the host is a standby'));
       await store.exclusively(() => store.restoreWatch.write({}));
