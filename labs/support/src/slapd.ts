@@ -45,7 +45,8 @@ const userEntry = (user: string) =>
  * Starts a server. The password of an account `cn=NAME` is `NAME-password`. `cn=reader` may list any number of entries
  * in pages, `cn=limited` only 500, and a search of `cn=capped` may not even examine more. The server accepts a bind
  * without TLS, so that a test can see a client that tries one. Access rules hide an entry with `description: hidden`,
- * and the login name and members of one with `description: private`.
+ * and the login name and members of one with `description: private`. With `description: compared`, members can be
+ * compared but not read. `cn=narrow` does not see the `gidNumber` of accounts, and nobody sees `employeeNumber`.
  */
 export async function startSlapd(options: SlapdOptions = {}): Promise<Slapd> {
   const directory = await TemporaryDirectory.make();
@@ -95,7 +96,7 @@ function entriesOf({ groups = {}, ldif = '' }: SlapdOptions, users: ReadonlySet<
   const group = ([name, members]: [string, readonly string[]]) =>
     `dn: cn=${name},${slapdBase}\nobjectClass: groupOfNames\ncn: ${name}\nmember:\n${members.map((user) => `member: uid=${user},${slapdBase}\n`).join('')}\n`;
   const entries = [
-    ...['reader', 'limited', 'capped'].map(account),
+    ...['reader', 'limited', 'capped', 'narrow'].map(account),
     ...[...users].map(userEntry),
     ...Object.entries(groups).map(group),
   ];
@@ -104,7 +105,7 @@ function entriesOf({ groups = {}, ldif = '' }: SlapdOptions, users: ReadonlySet<
 
 async function writeDatabase(directory: TemporaryDirectory, entries: string): Promise<void> {
   const config = [
-    ...['core', 'cosine', 'inetorgperson', 'nis'].map((name) => `include /etc/ldap/schema/${name}.schema`),
+    ...['core', 'cosine', 'inetorgperson', 'nis', 'dyngroup'].map((name) => `include /etc/ldap/schema/${name}.schema`),
     'modulepath /usr/lib/ldap',
     'moduleload back_mdb',
     'moduleload ppolicy',
@@ -122,7 +123,10 @@ async function writeDatabase(directory: TemporaryDirectory, entries: string): Pr
     `limits dn.exact=cn=capped,${slapdBase} size.unchecked=500`,
     'access to attrs=userPassword by anonymous auth',
     'access to filter=(description=hidden) by * none',
-    'access to filter=(description=private) attrs=uid,member,memberUid by * none',
+    'access to filter=(description=private) attrs=uid,member,memberUid,memberURL by * none',
+    'access to filter=(description=compared) attrs=member,memberUid by * compare',
+    `access to filter=(objectClass=posixAccount) attrs=gidNumber by dn.exact=cn=narrow,${slapdBase} none by users read`,
+    'access to attrs=employeeNumber by * none',
     'access to * by users read by anonymous auth',
   ];
   await Promise.all([

@@ -90,6 +90,7 @@ export {
   signInsVersion,
   termsVersion,
   timeStepsVersion,
+  unreadGroupsVersion,
 } from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
 export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';

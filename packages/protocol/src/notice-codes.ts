@@ -492,7 +492,7 @@ export const noticeCodes = {
   DIRECTORY_UNREAD: {
     severity: 'critical',
     meaning:
-      "A directory group's members are unknown, for example after restoring a backup that lacks them. Until the group is read, rules that exclude it apply to all users.",
+      "A directory group's members are unknown, because the directory hides them or a restored backup lacks them. Until the group is read, rules that exclude it apply to all users.",
     advice: 'Make sure that the leader can read the directory service, or remove the group from the policy.',
   },
   KEYS_DIFFER_IN_CASE: {

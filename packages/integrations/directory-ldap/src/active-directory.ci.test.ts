@@ -11,6 +11,9 @@ const group = (cn: string, ...members: readonly string[]) =>
 const many = Array.from({ length: ldapLimits.pageEntries + 10 }, (_, at) => `u${at}`);
 const layout = 'Layout\\, (EU)';
 const adminsOnly = 'nTSecurityDescriptor: O:DAG:DAD:P(A;;GA;;;DA)';
+/** Denies reading the attribute `member`. */
+const hiddenList =
+  'nTSecurityDescriptor: O:DAG:DAD:P(OD;;RP;bf9679c0-0de6-11d0-a285-00aa003049e2;;AU)(A;;RPLCLORC;;;AU)(A;;GA;;;DA)';
 const ldif = [
   user('ann'),
   user('Bob\\, (ext)', 'Bob'),
@@ -30,6 +33,8 @@ const ldif = [
   `dn: CN=Site,${sambaUsers}\nobjectClass: container\n`,
   user('inside,CN=Site', 'inside'),
   group('Mixed', 'ann', 'inside,CN=Site'),
+  `${group('Veiled', 'ann')}${hiddenList}\n`,
+  group('Empty'),
   group('Staff', 'Domain Users'),
 ].join('\n');
 const commands = 'samba-tool group addmembers Layout Design $sam; samba-tool user setprimarygroup primary Layout $sam';
@@ -62,6 +67,13 @@ describe.skipIf(whyNoSamba)(
       expect(await unreadableOf(options, 'Untidy')).toEqual({ count: 2, examples, mayHideUsers: true });
       expect(await unreadableOf(options, 'Foreign')).toMatchObject({ examples: [expect.stringContaining('S-1-5-21')] });
       for (const name of ['Design', 'Staff', 'Page']) expect(await unreadableOf(options, name)).toBeUndefined();
+    });
+
+    it('finds the members of a group whose list is hidden, and accepts an empty group', async () => {
+      const { options } = samba;
+      expect(await readGroup(options, 'Veiled')).toEqual(['ann']);
+      expect(await readGroup(options, 'Empty')).toEqual([]);
+      expect(await unreadableOf(options, 'Empty')).toBeUndefined();
     });
 
     it('applies only exclusions to members outside the base', async () => {

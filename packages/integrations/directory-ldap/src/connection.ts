@@ -9,6 +9,7 @@ import {
   InvalidDNSyntaxError,
   NoSuchObjectError,
   ResultCodeError,
+  type SearchResult,
 } from 'ldapts';
 import { type LdapOptions, ldapLimits } from './options.ts';
 
@@ -18,6 +19,12 @@ const referralCode = 10;
 /** Whether a server has pointed to another one. That is never followed, since the other would get the password. */
 export function isReferral(error: unknown): boolean {
   return error instanceof ResultCodeError && error.code === referralCode;
+}
+
+/** The part of the tree that a search covers. */
+export interface SearchArea {
+  readonly base: string;
+  readonly scope: 'base' | 'one' | 'sub';
 }
 
 /** The host of a URL, without the brackets of an IPv6 address. */
@@ -89,21 +96,41 @@ export class LdapConnection {
     }
   }
 
-  /** Whether access rules hide an attribute. A search omits it as if it were empty, but a comparison is refused. */
+  /**
+   * Whether access rules hide an attribute that a search has omitted. Comparing an absent attribute is an error of its
+   * own, whereas a comparison with a hidden one is either refused or answered.
+   */
   async hides(dn: string, attribute: string): Promise<boolean> {
     try {
       await this.#client.compare(dn, attribute, 'cn=any');
-      return false;
+      return true;
     } catch (error) {
       if (error instanceof ResultCodeError) return error instanceof InsufficientAccessError;
       throw error;
     }
   }
 
-  /** All matching entries under the base, page by page. It sets no `sizeLimit`: ldapts would hide a truncated result. */
+  /** Any one matching entry under the base. Undefined if there is none, or if the server's limits refuse the search. */
+  async sample(filter: Filter, attributes: readonly string[]): Promise<Entry | undefined> {
+    try {
+      const request = { filter, attributes: [...attributes], sizeLimit: 1 };
+      return (await this.#client.search(this.#options.base, request)).searchEntries[0];
+    } catch (error) {
+      if (error instanceof ResultCodeError) return undefined;
+      throw error;
+    }
+  }
+
+  /** All matching entries under the base. */
   async *search(filter: Filter, attributes: readonly string[]): AsyncGenerator<Entry> {
-    const request = { filter, attributes: [...attributes], paged: { pageSize: ldapLimits.pageEntries } };
-    for await (const page of this.#client.searchPaginated(this.#options.base, request)) yield* page.searchEntries;
+    const area: SearchArea = { base: this.#options.base, scope: 'sub' };
+    for await (const page of this.pages(area, filter, attributes)) yield* page.searchEntries;
+  }
+
+  /** The matching entries and the referrals in an area. It sets no `sizeLimit`: ldapts would hide a truncated result. */
+  pages({ base, scope }: SearchArea, filter: Filter, attributes: readonly string[]): AsyncIterable<SearchResult> {
+    const request = { scope, filter, attributes: [...attributes], paged: { pageSize: ldapLimits.pageEntries } };
+    return this.#client.searchPaginated(base, request);
   }
 
   close(why = 'the connection was closed'): void {

@@ -1,4 +1,4 @@
-import { AndFilter, type Entry, EqualityFilter, type Filter, OrFilter } from 'ldapts';
+import { AndFilter, type Entry, EqualityFilter, type Filter, NotFilter, OrFilter, PresenceFilter } from 'ldapts';
 
 /** The values of an attribute. Servers spell its name as they like. */
 export function valuesOf(entry: Entry, attribute: string): readonly string[] {
@@ -41,8 +41,12 @@ export function isUnder(dn: string, base: string): boolean {
 // Filters are built as objects, so a name is never parsed as a part of a filter.
 
 export const equals = (attribute: string, value: string): Filter => new EqualityFilter({ attribute, value });
+export const present = (attribute: string): Filter => new PresenceFilter({ attribute });
 export const anyOf = (filters: readonly Filter[]): Filter => new OrFilter({ filters: [...filters] });
 export const allOf = (filters: readonly Filter[]): Filter => new AndFilter({ filters: [...filters] });
+/** Matches unless access rules make an attribute neither present nor absent (RFC 4511, section 4.5.1.7). */
+export const searchable = (attribute: string): Filter =>
+  anyOf([present(attribute), new NotFilter({ filter: present(attribute) })]);
 export const groupFilter = anyOf(groupClasses.map((name) => equals('objectClass', name)));
 
 /** Splits a list into parts of at most `size` items. */

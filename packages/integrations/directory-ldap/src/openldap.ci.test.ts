@@ -17,6 +17,23 @@ const account = (uid: string, gid: number, ...more: readonly string[]) =>
   );
 const group = (cn: string, ...members: readonly string[]) =>
   entry(`cn=${cn}`, `objectClass: groupOfNames\ncn: ${cn}`, ...members.map((rdn) => `member: ${rdn},${base}`));
+const dynamic = (cn: string, url: string, ...more: readonly string[]) =>
+  entry(`cn=${cn}`, `objectClass: groupOfURLs\nobjectClass: extensibleObject\ncn: ${cn}\nmemberURL: ${url}`, ...more);
+const person = (uid: string, ...more: readonly string[]) =>
+  entry(`uid=${uid},ou=people`, `objectClass: inetOrgPerson\nuid: ${uid}\ncn: ${uid}\nsn: ${uid}`, ...more);
+const people = `ldap:///ou=people,${base}`;
+/** Dynamic groups whose members are unknown, and what the reading reports for each. */
+const undecidable = [
+  [`${people}??sub?(employeeNumber=7)`, 'employeeNumber of uid=eve'],
+  [`${people}??sub?(!(employeeNumber=7))`, 'employeeNumber of uid=eve'],
+  [`${people}??sub?(noSuchAttribute=7)`, 'noSuchAttribute of uid=eve'],
+  [`ldap:///${base}??sub?(uid=far)`, 'abroad.invalid'],
+  [`ldap:///ou=abroad,${base}??sub`, 'ou=abroad'],
+  [`ldap:///ou=gone,${base}??sub`, 'ou=gone'],
+  [`ldap://abroad.invalid/ou=people,${base}??sub`, 'abroad.invalid'],
+  [`${people}?manager?sub`, 'manager'],
+  [`${people}??sub?(uid=eve`, '(uid=eve'],
+] as const;
 const many = Array.from({ length: 1_200 }, (_, at) => `u${at}`);
 /** Entries that can't be read, and the login name that each reveals. */
 const unreadable = [
@@ -53,6 +70,17 @@ const ldif = [
   entry('cn=staff', 'objectClass: posixGroup\ncn: staff\ngidNumber: 600'),
   entry('cn=unique', 'objectClass: groupOfUniqueNames\ncn: unique\ncn: twin', `uniqueMember: uid=Ann,${base}#'01'B`),
   group('twin', 'uid=Ann'),
+  entry('ou=people', 'objectClass: organizationalUnit\nou: people'),
+  person('eve', 'employeeType: temp\nemployeeNumber: 7', `l:: ${Buffer.from('Köln').toString('base64')}`),
+  person('fay', 'employeeType: temp\npwdAccountLockedTime: 000001010000Z'),
+  person('gus'),
+  dynamic('temps', `${people}??sub?(employeeType=temp)`),
+  dynamic('cologne', `${people}??one?(%26(uid=e*)(l=K%5Cc3%5Cb6ln))`, `member: uid=Ann,${base}`),
+  dynamic('interns', `${people}??sub?(employeeType=intern)`),
+  dynamic('nesting', `ldap:///cn=temps,${base}`),
+  dynamic('secret', `${people}??sub`, 'description: private'),
+  ...undecidable.map(([url], at) => dynamic(`undecidable${at}`, url)),
+  `${group('compared', 'uid=Ann')}description: compared\n`,
 ].join('\n');
 
 /**
@@ -116,6 +144,34 @@ describe.skipIf(whyNoSlapd)(`OpenLDAP${whyNoSlapd ? ` (${whyNoSlapd})` : ''}`, {
     for (const name of ['empty', 'staff', 'unix']) expect(await unreadableOf(options, name)).toBeUndefined();
     expect(await readGroup(options, `cn=far,ou=abroad,${base}`)).toContain('returned a referral');
     await expect(readGroup({ ...options, base: `ou=abroad,${base}` }, 'far')).rejects.toThrow('returned a referral');
+  });
+
+  // A dynamic group counted as empty, so its exclusions applied to nobody.
+  it('evaluates the URLs of dynamic groups', async () => {
+    const expected = {
+      temps: ['eve', 'fay!'],
+      cologne: ['Ann', 'eve'],
+      interns: [],
+      nesting: ['eve<temps', 'fay<temps!'],
+    };
+    for (const [name, members] of Object.entries(expected)) {
+      expect(await readGroup(options, name), name).toEqual(members);
+      expect(await unreadableOf(options, name), name).toBeUndefined();
+    }
+  });
+
+  it.each([...undecidable.entries()])('does not take dynamic group %d as empty: %j', async (at, [, text]) => {
+    expect(await unreadableOf(options, `undecidable${at}`)).toMatchObject({
+      examples: expect.arrayContaining([expect.stringContaining(text)]),
+      mayHideUsers: true,
+    });
+  });
+
+  it('does not take a group as empty whose members are in hidden attributes', async () => {
+    for (const name of ['secret', 'compared'])
+      expect(await unreadableOf(options, name), name).toMatchObject({ mayHideUsers: true });
+    const narrow = { ...options, bind: { dn: `cn=narrow,${base}`, password: 'narrow-password' } };
+    expect(await unreadableOf(narrow, 'staff')).toMatchObject({ examples: [expect.stringContaining('gidNumber of')] });
   });
 
   it('reads beyond the size limit, and never returns a truncated list', async () => {

@@ -8,6 +8,7 @@ export interface Account {
 
 /** An entry that a group lists, and that can't be read. */
 export interface Unreadable {
+  /** The distinguished name, or what else is unreadable, such as a URL or one attribute of an entry. */
   readonly dn: string;
   /** The login name, if the distinguished name has it. */
   readonly user?: string | undefined;

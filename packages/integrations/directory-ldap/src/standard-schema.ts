@@ -1,7 +1,19 @@
 import { dayMs } from '@lic/interfaces/internal';
-import { type Entry, PresenceFilter, ResultCodeError } from 'ldapts';
+import { type Entry, ResultCodeError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
-import { allOf, anyOf, equals, groupFilter, hasClass, isGroup, leadingValue, partsOf, valuesOf } from './entries.ts';
+import { DynamicMembers, type Selection } from './dynamic-members.ts';
+import {
+  allOf,
+  anyOf,
+  equals,
+  groupFilter,
+  hasClass,
+  isGroup,
+  leadingValue,
+  partsOf,
+  present,
+  valuesOf,
+} from './entries.ts';
 import { type LdapOptions, ldapLimits } from './options.ts';
 import { type Account, type DirectMembers, GroupProblem, type Schema, type Unreadable } from './schema.ts';
 
@@ -18,6 +30,7 @@ const listingClasses = {
   member: ['groupOfNames', 'groupOfMembers'],
   uniqueMember: ['groupOfUniqueNames'],
   memberUid: ['posixGroup'],
+  memberURL: ['groupOfURLs'],
 };
 
 /** What a value of `member` names. `nameless`: a user whose login name is absent or hidden. */
@@ -25,10 +38,10 @@ type Target = readonly Account[] | 'group' | 'nameless' | 'unreadable';
 
 /**
  * The groups of RFC 4519 and RFC 2307, as OpenLDAP and 389 Directory Server have them: `member`, `uniqueMember`,
- * `memberUid`, and the primary group in `gidNumber`. It needs no `memberOf`, which many servers lack.
+ * `memberUid`, `memberURL`, and the primary group in `gidNumber`. It needs no `memberOf`, which many servers lack.
  */
 export class StandardSchema implements Schema {
-  readonly groupAttributes = ['member', 'uniqueMember', 'memberUid', 'gidNumber'];
+  readonly groupAttributes = ['member', 'uniqueMember', 'memberUid', 'memberURL', 'gidNumber'];
   readonly nameAttributes = ['cn'];
   readonly #connection: LdapConnection;
   readonly #userAttribute: string;
@@ -36,42 +49,69 @@ export class StandardSchema implements Schema {
   readonly #nowMs: number;
   /** By the distinguished name in lower case. */
   readonly #targets = new Map<string, Target>();
+  readonly #dynamic: DynamicMembers;
   #isListed = false;
+  #sampleAccount: Promise<Entry | undefined> | undefined;
 
   constructor(connection: LdapConnection, { userAttribute = 'uid', runtime }: LdapOptions) {
     this.#connection = connection;
     this.#userAttribute = userAttribute;
     this.#attributes = ['objectClass', 'uid', userAttribute, 'pwdAccountLockedTime', 'nsAccountLock', 'shadowExpire'];
     this.#nowMs = runtime.now();
+    const users = anyOf([present(userAttribute), ...userClasses.map((name) => equals('objectClass', name))]);
+    this.#dynamic = new DynamicMembers(connection, users, this.#attributes);
   }
 
   async membersOf(group: Entry): Promise<DirectMembers> {
-    const byDn = await this.#byDn(group);
+    const selected = await this.#byUrl(group);
+    const byDn = await this.#byDn(group, selected.dns);
     const byUid = await this.#byUid(valuesOf(group, 'memberUid'));
     const ownList = (await this.#hidesMembers(group)) ? [{ dn: group.dn }] : [];
+    const gaps = [...selected.gaps, ...(await this.#hiddenPrimaryGroups(group))].map((dn) => ({ dn }));
     return {
       accounts: [...byDn.accounts, ...byUid.accounts, ...(await this.#byPrimaryGroup(group))],
       groups: byDn.groups,
-      unreadable: [...ownList, ...byDn.unreadable, ...byUid.unreadable],
+      unreadable: [...ownList, ...gaps, ...byDn.unreadable, ...byUid.unreadable],
     };
   }
 
   /** Tells an empty group from one whose list is hidden. */
   async #hidesMembers(group: Entry): Promise<boolean> {
-    if (Object.keys(listingClasses).some((attribute) => valuesOf(group, attribute).length > 0)) return false;
-    for (const [attribute, classes] of Object.entries(listingClasses))
-      if (hasClass(group, classes) && (await this.#connection.hides(group.dn, attribute))) return true;
+    for (const [attribute, classes] of Object.entries(listingClasses)) {
+      const isOmitted = hasClass(group, classes) && valuesOf(group, attribute).length === 0;
+      if (isOmitted && (await this.#connection.hides(group.dn, attribute))) return true;
+    }
     return false;
   }
 
-  async #byDn(group: Entry): Promise<DirectMembers> {
+  /** Groups and accounts of RFC 2307 must have a `gidNumber`, so a missing one is hidden. */
+  async #hiddenPrimaryGroups(group: Entry): Promise<readonly string[]> {
+    if (!hasClass(group, ['posixGroup'])) return [];
+    this.#sampleAccount ??= this.#connection.sample(equals('objectClass', 'posixAccount'), ['gidNumber']);
+    const account = await this.#sampleAccount;
+    return (account === undefined ? [group] : [group, account])
+      .filter((entry) => valuesOf(entry, 'gidNumber').length === 0)
+      .map(({ dn }) => `gidNumber of ${dn}`);
+  }
+
+  /** The entries that a dynamic group selects. They are remembered, so that they need no lookup. */
+  async #byUrl(group: Entry): Promise<Readonly<Record<'dns' | 'gaps', readonly string[]>>> {
+    const selections: Selection[] = [];
+    for (const url of valuesOf(group, 'memberURL')) selections.push(await this.#dynamic.select(url));
+    const entries = selections.flatMap((selection) => selection.entries);
+    for (const entry of entries) this.#targets.set(entry.dn.toLowerCase(), this.#targetOf(entry));
+    return { dns: entries.map(({ dn }) => dn), gaps: selections.flatMap(({ gaps }) => gaps) };
+  }
+
+  async #byDn(group: Entry, selected: readonly string[]): Promise<DirectMembers> {
     // A `uniqueMember` may end with a bit string. An empty value is a placeholder, since the attribute is required.
     const unique = valuesOf(group, 'uniqueMember').map((dn) => dn.replace(/#'[01]*'B$/, ''));
-    const dns = [...valuesOf(group, 'member'), ...unique].filter((dn) => dn !== '');
-    if (dns.length >= listedFrom) await this.#listAll();
+    const listed = [...valuesOf(group, 'member'), ...unique].filter((dn) => dn !== '');
+    if (listed.length >= listedFrom) await this.#listAll();
+    const dns = new Set([...listed, ...selected]);
     const [accounts, groups, unreadable]: [Account[], string[], Unreadable[]] = [[], [], []];
     let nameless = 0;
-    for (const part of partsOf(dns, ldapLimits.requestsMax)) {
+    for (const part of partsOf([...dns], ldapLimits.requestsMax)) {
       await Promise.all(part.filter((dn) => !this.#targets.has(dn.toLowerCase())).map((dn) => this.#lookUp(dn)));
       for (const dn of part) {
         const target = this.#targets.get(dn.toLowerCase()) ?? 'unreadable';
@@ -96,7 +136,7 @@ export class StandardSchema implements Schema {
   async #listAll(): Promise<void> {
     if (this.#isListed) return;
     this.#isListed = true;
-    const filter = anyOf([new PresenceFilter({ attribute: this.#userAttribute }), groupFilter]);
+    const filter = anyOf([present(this.#userAttribute), groupFilter]);
     try {
       for await (const entry of this.#connection.search(filter, this.#attributes))
         this.#targets.set(entry.dn.toLowerCase(), this.#targetOf(entry));

@@ -6,7 +6,8 @@ import { policyLimits } from '../../policy/document.ts';
 import { parsePolicy } from '../../policy/parse-policy.ts';
 import { parseUsageLine } from '../../usage/line.ts';
 import { formatMemberChanges, parseMemberChanges } from '../../usage/member-changes.ts';
-import { directoryVersion } from '../contract/ledger-versions.ts';
+import { whyUndecodable } from '../commands/version-gates.ts';
+import { directoryVersion, unreadGroupsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
@@ -78,6 +79,18 @@ it('excludes everybody until the list of an excluded group is complete', () => {
   expect([outcomeOf(fixture, 'ann'), fixture.ledger.groupsOf('eve')]).toEqual(['EXCLUDED', []]);
   fixture.run(members([]));
   expect(['ann', 'eve'].map((user) => outcomeOf(fixture, user))).toEqual(['granted', 'EXCLUDED']);
+});
+
+it('excludes everybody again once the members are unknown, from the version that can record it', async () => {
+  const unread = { ...members([]), isLast: false, isUnread: true } as const;
+  const fixture = fixtureWith('exclude: [{ group: design }]');
+  expect(outcomeOf(fixture, 'ann')).toBe('granted');
+  fixture.run(unread);
+  expect(outcomeOf(fixture, 'bob')).toBe('EXCLUDED');
+  expect((await restored(fixture.ledger.snapshot())).directoryGroup('Design')?.isRead).toBe(false);
+  fixture.run(members([]));
+  expect(outcomeOf(fixture, 'bob')).toBe('granted');
+  expect(whyUndecodable({ ...unread, at: 0 }, unreadGroupsVersion - 1)).toContain('ledger version 16');
 });
 
 it('counts seats and orders the queue as a policy that lists the same members does', { tags: 'slow' }, () => {

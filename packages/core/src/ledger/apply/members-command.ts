@@ -19,7 +19,8 @@ type Changes = ReadonlyMap<string, DirectoryMember | undefined>;
  * Changes the members of a directory group. As with a new policy, no grant ends, and queued checkouts that are excluded
  * now are denied. Only the seats of the users concerned are recounted.
  */
-export function applyMembers(state: LedgerState, { group: name, set, remove, isLast }: MembersCommand): LedgerReply {
+export function applyMembers(state: LedgerState, command: MembersCommand): LedgerReply {
+  const { group: name, set, remove, isLast, isUnread } = command;
   const changes: Changes = new Map([
     ...remove.map((user) => [foldCase(user), undefined] as const),
     ...set.map((member) => [foldCase(member.user), storedForm(member)] as const),
@@ -28,13 +29,14 @@ export function applyMembers(state: LedgerState, { group: name, set, remove, isL
   if (refusal !== undefined) return refusal;
   const group = state.directory.at(name);
   const event = eventOf(name, group.members, changes);
-  const becomesRead = isLast === true && !group.isRead;
+  const isRead = isUnread !== true && (group.isRead || isLast === true);
+  const becomesRead = isRead && !group.isRead;
   const change = () => {
     for (const [key, member] of changes) group.set(key, member);
-    group.isRead ||= becomesRead;
+    group.isRead = isRead;
   };
   const isInForce = state.policy !== undefined && state.userGroups?.links.some(([, one]) => one === name) === true;
-  if (isInForce && becomesRead) recounting(state, () => true, change);
+  if (isInForce && isRead !== group.isRead) recounting(state, () => true, change);
   else if (isInForce && group.isRead)
     recounting(state, (user) => keysOf(state, user).some((key) => changes.has(key)), change);
   else change();

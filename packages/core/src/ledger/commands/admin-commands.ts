@@ -78,6 +78,8 @@ export const adminCommandFields = {
     remove: list(isMemberName, ledgerLimits.membersPerCommandMax),
     /** The list is complete after this command, so the group counts as read. */
     isLast: optional(boolean),
+    /** The members are unknown, so the group counts as unread, whatever `isLast` says. From ledger version 16 on. */
+    isUnread: optional(boolean),
   },
 
   /** An administrator, or a rule, ends grants: they become *ending*. */

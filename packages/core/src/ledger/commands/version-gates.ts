@@ -17,6 +17,7 @@ import {
   signInsVersion,
   termsVersion,
   timeStepsVersion,
+  unreadGroupsVersion,
 } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, rejected } from '../contract/replies.ts';
@@ -131,6 +132,12 @@ const versionGates: readonly VersionGate[] = [
     stage: 'decode',
     covers: ofKind('members'),
     sentence: (version) => `Directory groups need ledger version ${version}.`,
+  },
+  {
+    version: unreadGroupsVersion,
+    stage: 'decode',
+    covers: (command) => command.kind === 'members' && command.isUnread === true,
+    sentence: (version) => `Marking a directory group as unread needs ledger version ${version}.`,
   },
   {
     version: signInsVersion,

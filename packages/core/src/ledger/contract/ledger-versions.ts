@@ -123,6 +123,9 @@ export const limitWaitsVersion = 16;
 /** The usage record has the requests that were refused because of the sender's role. */
 export const roleRefusalsVersion = 16;
 
+/** A directory group may become unread again. Adds `isUnread` of `members`. */
+export const unreadGroupsVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

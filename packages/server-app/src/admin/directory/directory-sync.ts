@@ -4,7 +4,7 @@ import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { DirectoryOptions } from '../../options/directory-options.ts';
 import { decideUpdate, type GroupOutcome } from './group-outcome.ts';
 import { type DirectoryParts, endsInTime, GroupReader } from './group-reader.ts';
-import type { GroupUpdate } from './group-update.ts';
+import type { GroupUpdate, MemberList } from './group-update.ts';
 import { NewGroups } from './new-groups.ts';
 
 const pollMs = 1_000;
@@ -17,6 +17,9 @@ export interface SyncOutcome {
   readonly failure?: string;
   readonly groups: ReadonlyMap<string, GroupOutcome>;
 }
+
+/** Stands for a group that can't be read at all. */
+const hiddenList: MemberList = { members: [], unreadable: { count: 1, examples: [], mayHideUsers: true } };
 
 const noticeCodeOf = {
   missing: 'DIRECTORY_GROUP_MISSING',
@@ -86,7 +89,7 @@ export class DirectorySync extends PeriodicTask {
       const about = { about: name, values: { GROUP: name } };
       const found = state === 'current' ? [] : [notice(noticeCodeOf[state], `Group "${name}": ${problem}`, about)];
       if (ledger.directoryGroup(directory)?.isRead === true) return found;
-      const text = `Group "${name}" has not been read from the directory yet, so it has no members. As a precaution, rules that exclude the group apply to all users.`;
+      const text = `Group "${name}" could not be read from the directory yet, so its members are unknown. As a precaution, rules that exclude the group apply to all users.`;
       return [...found, notice('DIRECTORY_UNREAD', text, about)];
     });
     return [...whole, ...ofGroups];
@@ -142,6 +145,8 @@ export class DirectorySync extends PeriodicTask {
     for (const [directory, reading] of await this.#reader.read([...named()])) {
       if (reading.kind === 'failed') {
         outcomes.set(directory, { state: 'failed', problem: reading.reason, joined: 0, left: 0 });
+        const isEmpty = ledger.directoryGroup(directory)?.members.size === 0;
+        if (isEmpty) updates.push(await this.#reader.compare(directory, hiddenList));
         continue;
       }
       const isConfirmed = confirmed.has(directory);

@@ -1,4 +1,4 @@
-import { directoryVersion, refusalError } from '@lic/core/internal';
+import { directoryVersion, refusalError, unreadGroupsVersion } from '@lic/core/internal';
 import { type GroupReading, LicError, type Runtime } from '@lic/interfaces';
 import { inSlices, limits } from '@lic/overload';
 import { SerialQueue } from '@lic/runtime/internal/async';
@@ -54,7 +54,8 @@ export class GroupReader {
   /** Commits one command at a time, so that checkouts pass between them. Skips groups that are no longer wanted. */
   async commit(updates: readonly GroupUpdate[], isWanted: (directory: string) => boolean = () => true): Promise<void> {
     for (const command of commandsOf(updates)) {
-      if (!isWanted(command.group)) continue;
+      const isTooNew = command.isUnread === true && this.#parts.ledger.summary().ledgerVersion < unreadGroupsVersion;
+      if (isTooNew || !isWanted(command.group)) continue;
       const { reply } = await this.#parts.propose(command);
       if (reply.kind === 'rejected') throw refusalError(reply);
     }

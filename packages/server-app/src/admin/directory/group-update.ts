@@ -21,6 +21,8 @@ export interface GroupUpdate {
   /** What can't wait for a confirmation: newcomers, for exclusions only, and accounts that were disabled. */
   readonly restrictions: Readonly<Record<'newcomers' | 'disabled', readonly DirectoryMember[]>>;
   readonly isFirst: boolean;
+  /** No member is known, but some may be hidden. Such a group must not count as empty. */
+  readonly isUnknown: boolean;
   /** These count only accounts that are not disabled. */
   readonly before: number;
   readonly joined: number;
@@ -71,7 +73,8 @@ export function* compareMembers(
     if (isKept && isActive(old)) set.push({ ...old, isDisabled: true });
   }
   const [isFirst, restrictions] = [stored?.isRead !== true, { newcomers, disabled }];
-  return { directory, members, set, remove, unreadable, kept, restrictions, isFirst, before, joined, left };
+  const isUnknown = unreadable?.mayHideUsers === true && members.size + kept.length === 0;
+  return { directory, members, set, remove, unreadable, kept, restrictions, isFirst, isUnknown, before, joined, left };
 }
 
 /**
@@ -96,10 +99,12 @@ export function isShrunken({ isFirst, before, left }: GroupUpdate): boolean {
  */
 export function* commandsOf(updates: readonly GroupUpdate[]): Generator<Unstamped<MembersCommand>> {
   const command = (group: string) => ({ kind: 'members', group, set: [], remove: [] }) as const;
+  for (const { directory, isFirst, isUnknown } of updates)
+    if (isUnknown && !isFirst) yield { ...command(directory), isUnread: true };
   for (const { directory, set } of updates) for (const part of partsOf(set)) yield { ...command(directory), set: part };
-  for (const { directory, remove, isFirst } of updates) {
+  for (const { directory, remove, isFirst, isUnknown } of updates) {
     for (const part of partsOf(remove)) yield { ...command(directory), remove: part };
-    if (isFirst) yield { ...command(directory), isLast: true };
+    if (isFirst && !isUnknown) yield { ...command(directory), isLast: true };
   }
 }
 

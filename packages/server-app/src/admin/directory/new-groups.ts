@@ -3,12 +3,21 @@ import { invalidPolicy } from '@lic/core/internal/policy-text';
 import { type GroupReading, LicError } from '@lic/interfaces';
 import type { ReviewedPolicy } from '../policy/review.ts';
 import { type DirectoryParts, endsInTime, type GroupReader } from './group-reader.ts';
+import { restrictedGroups, whyUnusable } from './group-refusals.ts';
 import type { GroupUpdate } from './group-update.ts';
 
 /** How long a result waits for the repeat of its request, ms. */
 const keptMs = 30_000;
 
 type Policy = Pick<ReviewedPolicy, 'document' | 'directoryLines'>;
+
+/** The directory groups that must be read before a policy is applied. */
+interface Groups {
+  /** Those whose members the ledger lacks. */
+  readonly unread: readonly string[];
+  /** Those that the policy begins to exclude or limit, so that an incomplete list is no longer good enough. */
+  readonly restricted: readonly string[];
+}
 
 interface Job {
   readonly key: string;
@@ -39,8 +48,11 @@ export class NewGroups {
     const { ledger, runtime } = this.#parts;
     const isRead = (directory: string) => ledger.directoryGroup(directory)?.isRead === true;
     const known = new Set(ledger.directoryLinks().flatMap(([, directory]) => (isRead(directory) ? directory : [])));
-    const groups = [...new Set(Object.values(policy.document.directoryGroups ?? {}))].filter((one) => !known.has(one));
-    if (groups.length === 0) return [];
+    const unread = [...new Set(Object.values(policy.document.directoryGroups ?? {}))].filter((one) => !known.has(one));
+    const before = restrictedGroups(ledger.policy()?.document);
+    const restricted = [...restrictedGroups(policy.document)].filter((one) => !before.has(one) || !known.has(one));
+    if (unread.length + restricted.length === 0) return [];
+    const groups: Groups = { unread, restricted };
     this.#reader.settings();
     const key = JSON.stringify([purpose, groups]);
     const job = this.#jobFor(key, () => this.#run(groups, policy, purpose));
@@ -48,7 +60,7 @@ export class NewGroups {
     if (this.#job === job) this.#job = undefined;
     const updates = await job.result;
     // Another policy has dropped them since they were committed.
-    if (purpose === 'apply' && !groups.every(isRead)) throw busy();
+    if (purpose === 'apply' && !unread.every(isRead)) throw busy();
     return updates;
   }
 
@@ -63,12 +75,17 @@ export class NewGroups {
     return job;
   }
 
-  async #run(groups: readonly string[], policy: Policy, purpose: 'check' | 'apply'): Promise<readonly GroupUpdate[]> {
-    const readings = await this.#reader.read(groups);
+  async #run(
+    { unread, restricted }: Groups,
+    policy: Policy,
+    purpose: 'check' | 'apply',
+  ): Promise<readonly GroupUpdate[]> {
+    const readings = await this.#reader.read([...new Set([...unread, ...restricted])]);
+    assertUsable(policy, readings);
     const updates: GroupUpdate[] = [];
     for (const [directory, reading] of readings)
-      if (reading.kind === 'found') updates.push(await this.#reader.compare(directory, reading));
-    if (updates.length < groups.length) throw refusal(policy, readings);
+      if (reading.kind === 'found' && unread.includes(directory))
+        updates.push(await this.#reader.compare(directory, reading));
     this.#checkSize(updates);
     if (purpose === 'apply') await this.#reader.commit(updates);
     return updates;
@@ -88,17 +105,14 @@ export class NewGroups {
   }
 }
 
-function refusal({ document, directoryLines }: Policy, readings: ReadonlyMap<string, GroupReading>): LicError {
+function assertUsable({ document, directoryLines }: Policy, readings: ReadonlyMap<string, GroupReading>): void {
+  const restricted = restrictedGroups(document);
   const issues = Object.entries(document.directoryGroups ?? {}).flatMap(([name, directory]) => {
     const reading = readings.get(directory);
-    if (reading === undefined || reading.kind === 'found') return [];
-    const message =
-      reading.kind === 'missing'
-        ? `the directory has no group "${directory}".`
-        : `the directory group "${directory}" can't be read. ${reading.reason}`;
-    return { line: directoryLines.get(name) ?? 1, message };
+    const message = reading && whyUnusable(directory, reading, restricted);
+    return message === undefined ? [] : { line: directoryLines.get(name) ?? 1, message };
   });
-  return invalidPolicy(issues);
+  if (issues.length > 0) throw invalidPolicy(issues);
 }
 
 function busy(): LicError {

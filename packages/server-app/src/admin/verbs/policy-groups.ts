@@ -28,9 +28,7 @@ export function directoryWarnings(
   return [...directoryLines].flatMap(([name, line]) => {
     const unreadable = gaps.get(document.directoryGroups?.[name] ?? '');
     if (unreadable === undefined) return [];
-    const effect = unreadable.mayHideUsers
-      ? ' Its rules, including exclusions, do not apply to the users in those entries.'
-      : '';
+    const effect = unreadable.mayHideUsers ? ' Its rules do not apply to the users in those entries.' : '';
     return { line, message: `group ${name}: ${unreadableText(unreadable)}${effect}` };
   });
 }
@@ -59,7 +57,7 @@ function groupText(user: string, { name, directory, through, onlyExcludes }: Use
     return `group ${name}: the policy's "domains" does not include the domain of ${user}, so only exclusions apply`;
   if (directory === undefined) return `group ${name}: the policy lists ${user}`;
   if (onlyExcludes === 'unread')
-    return `group ${name}: the directory group "${directory}" was never read, so its exclusions apply to everybody`;
+    return `group ${name}: the directory group "${directory}" could not be read, so its exclusions apply to everybody`;
   const nested = through === undefined ? '' : `, through its nested group "${through}"`;
   const disabled =
     onlyExcludes === 'disabled' ? '; the account is disabled, unreadable or unconfirmed, so only exclusions apply' : '';

@@ -15,10 +15,14 @@ const policy = (directory: string, more = '') =>
 async function start(prepare: (server: ClusterServer) => void = () => {}) {
   const cluster = await Cluster.make({ failback: 'sticky' });
   const directory = { groups: new Map([['Design', ['ann', 'bob', 'cem']]]), isDown: false, answerMs: 1 };
+  /** These replace the readings of `groups`. */
+  const faults = new Map<string, GroupReading>();
   const clock = cluster.world.runtime('directory');
   const source: Directory = {
     async read(names) {
       const readings = names.map((name): GroupReading => {
+        const fault = faults.get(name);
+        if (fault !== undefined) return fault;
         const members = directory.groups.get(name)?.map((user) => ({ user }));
         return members === undefined ? { kind: 'missing' } : { kind: 'found', members };
       });
@@ -38,7 +42,7 @@ async function start(prepare: (server: ClusterServer) => void = () => {}) {
   const inDesign = (user: string) => asked.server.inspect().ledger.groupsOf(user).includes('design');
   const notices = async () =>
     (await cluster.status(asked)).noticeDetails.flatMap(({ code }) => (/^DIR/.test(code) ? code : []));
-  return { cluster, directory, ask, inDesign, notices };
+  return { cluster, directory, faults, ask, inDesign, notices };
 }
 
 it('follows the directory through a failover, commits only changes, and keeps the last good list', {
@@ -78,6 +82,46 @@ it('follows the directory through a failover, commits only changes, and keeps th
     await ask({ verb: 'directoryConfirm', groups: ['design'] });
     await ask({ verb: 'directorySync' });
     expect([inDesign(left), await notices()]).toEqual([false, codes]);
+  }
+});
+
+const excluding = policy('Design').replace('include', 'exclude');
+const partlyHidden = (...users: readonly string[]): GroupReading => ({
+  kind: 'found',
+  members: users.map((user) => ({ user })),
+  unreadable: { count: 1, examples: ['cn=Eve Miller'], mayHideUsers: true },
+});
+
+it('refuses a policy whose exclusions would miss hidden members', { tags: 'slow' }, async () => {
+  const { faults, ask } = await start();
+  const refusal = { message: expect.stringMatching(/line 3: .*"cn=Eve Miller"/) };
+  faults.set('Design', partlyHidden());
+  expect(await ask({ verb: 'policyApply', text: policy('Design') })).toMatchObject(refusal);
+  faults.set('Design', partlyHidden('ann'));
+  expect(await ask({ verb: 'policyApply', text: excluding })).toMatchObject(refusal);
+  // A hidden user only misses what the group gives.
+  expect(await ask({ verb: 'policyApply', text: policy('Design') })).toMatchObject({ t: 'adminAnswer' });
+  for (const verb of ['policyCheck', 'policyApply'] as const)
+    expect(await ask({ verb, text: excluding })).toMatchObject(refusal);
+  faults.clear();
+  expect(await ask({ verb: 'policyApply', text: excluding })).toMatchObject({ t: 'adminAnswer' });
+});
+
+it('takes a group as empty only while it can be read', { tags: 'slow' }, async () => {
+  const { directory, faults, ask, notices } = await start();
+  const explained = async () => JSON.stringify(await ask({ verb: 'policyExplain', user: 'eve', feature: 'compare' }));
+  directory.groups.set('Design', []);
+  expect(await ask({ verb: 'policyApply', text: excluding })).toMatchObject({ t: 'adminAnswer' });
+  for (const fault of [partlyHidden(), { kind: 'failed', reason: 'A referral.' } as const]) {
+    faults.set('Design', fault);
+    await ask({ verb: 'directorySync' });
+    await ask({ verb: 'directorySync' });
+    expect(await explained()).toContain('its exclusions apply to everybody');
+    expect(await notices()).toContain('DIRECTORY_UNREAD');
+    faults.clear();
+    await ask({ verb: 'directorySync' });
+    expect(await explained()).not.toContain('its exclusions apply to everybody');
+    expect(await notices()).toEqual([]);
   }
 });
 

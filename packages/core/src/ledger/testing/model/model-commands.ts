@@ -254,6 +254,7 @@ function membersOf({ who, pick, count, isProper }: Step, at: number): LedgerComm
     set: pick % 7 === 6 ? [] : [member],
     remove: pick < 7 ? [] : [userAt(count)],
     isLast: isProper,
+    ...(pick % 7 === 6 && { isUnread: true }),
   };
 }
 

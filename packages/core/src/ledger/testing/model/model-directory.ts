@@ -14,10 +14,11 @@ export class ModelDirectory {
     this.#commands = this.#commands.filter(({ group }) => Object.values(directoryGroups).includes(group));
   }
 
-  /** Only exclusions apply to a disabled account, and to everybody while the group has never been read whole. */
+  /** Only exclusions apply to a disabled account, and to everybody while the group's members are unknown. */
   rulesFor(group: string, user: string): 'all' | 'exclusions' | 'none' {
     const commands = this.#commands.filter((one) => one.group === group);
-    if (!commands.some(({ isLast }) => isLast === true)) return 'exclusions';
+    const deciding = commands.findLast(({ isLast, isUnread }) => isLast === true || isUnread === true);
+    if (deciding === undefined || deciding.isUnread === true) return 'exclusions';
     const isUser = (name: string) => name.toLowerCase() === user.toLowerCase();
     for (const { set, remove } of commands.reverse()) {
       const member = set.filter((one) => isUser(one.user)).at(-1);
