@@ -62,6 +62,8 @@ it('reports one history from the servers, over a failover, and verifies it on ea
         'report',
         'verify',
         `${triad.triadPath}/${name}/data`,
+        '--vendor-key',
+        triad.vendorKey,
         '--known',
         `${record}:${hash}`,
       ]);

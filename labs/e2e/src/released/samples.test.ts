@@ -141,6 +141,15 @@ describe.each(releases)('what $version has stored', (release) => {
     });
   });
 
+  it('passes the verification of its usage record, also in its backup', { tags }, async () => {
+    // Version 0.0.0 has no backups.
+    const paths = release.ledgerVersion < 8 ? ['triad/primary/data'] : ['triad/primary/data', 'triad.backup'];
+    for (const path of paths) {
+      const { code, stdout } = await lic('report', 'verify', sample.at(path), '--vendor-key', vendorKey);
+      expect(code, stdout).toBe(0);
+    }
+  });
+
   it('is reported with its actions, administrators and projects', { tags }, async () => {
     const read = async (...args: readonly string[]): Promise<string> => {
       const { code, stdout, stderr } = await lic('report', ...args, sample.at('triad/primary/data'));

@@ -14,6 +14,8 @@ export const usageBreakCodes = {
   SIGNER_UNKNOWN: 'A record was signed with a key that is not listed in the active license.',
   SIGNATURE_NOT_VALID: 'A signature was modified, or was not made with the key named in its record.',
   REWRITTEN: 'Records were modified after a server signed them, and their hashes were recomputed.',
+  SIGNATURES_MISSING:
+    'The record ends with more unsigned records than servers leave, so its signatures may have been removed.',
   NOT_AS_KNOWN: 'The hash of a record differs from the hash reported by an earlier check.',
   KNOWN_MISSING:
     'A record reported by an earlier check is missing: the log was truncated, or an older file was deleted.',

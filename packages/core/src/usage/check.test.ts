@@ -42,7 +42,7 @@ describe('an unbroken usage record', () => {
         const texts = random.fixture.log.flatMap((bytes, at) =>
           ledger.apply(at + 1, bytes).lines.map(({ line }) => line),
         );
-        expect(await checkUsage([{ source: 'a', line: 1, texts }])).toMatchObject({
+        expect(await checkUsage([{ source: 'a', line: 1, texts }], { allowUnsigned: true })).toMatchObject({
           records: texts.length,
           broken: null,
         });
@@ -185,6 +185,36 @@ const tamperings: readonly (readonly [string, readonly string[], Finding])[] = [
   ['the file is a log', ['{"level":30,"msg":"in control"}'], { code: 'NO_RECORD', record: 1, line: 1 }],
 ];
 
+describe('the unsigned end of a usage record', () => {
+  /** The signed part of the sample, followed by a record after each of these pauses. */
+  function continuedAfter(pausesMinutes: readonly number[]): readonly string[] {
+    let atMs = Date.parse(JSON.parse(line(13)).at);
+    const added = pausesMinutes.map((minutes) => {
+      atMs += minutes * 60_000;
+      return JSON.stringify({ n: 0, at: new Date(atMs).toISOString(), kind: 'opened' });
+    });
+    return rechained([...lines.slice(0, 13), ...added], 13);
+  }
+  const everyFiveMinutes = (records: number) => continuedAfter(Array.from({ length: records }, () => 5));
+
+  it('is an error if it lasts over an hour, unless that is allowed', async () => {
+    expect(await check(everyFiveMinutes(13))).toMatchObject({ valid: false, broken: null });
+    expect(await check(everyFiveMinutes(14))).toMatchObject({
+      broken: { code: 'SIGNATURES_MISSING', record: 14, among: [14, 27] },
+    });
+    expect(await check(everyFiveMinutes(14), { allowUnsigned: true })).toMatchObject({ valid: false, broken: null });
+  });
+
+  it('may span outages, in which nobody could sign', async () => {
+    expect(await check(continuedAfter([600, 2, 3_000, 4, 500_000, 3]))).toMatchObject({ broken: null });
+  });
+
+  it('is an error if it has more records than servers leave unsigned', { tags: 'slow' }, async () => {
+    const burst = continuedAfter(Array.from({ length: signedRecordsBehindMax + 1 }, () => 0));
+    expect(await check(burst)).toMatchObject({ broken: { code: 'SIGNATURES_MISSING' } });
+  });
+});
+
 describe('a usage record that was tampered with', () => {
   it.each(tamperings)('%s', async (_, texts, finding) => {
     const { broken, records } = await check(texts);
@@ -199,7 +229,11 @@ describe('a usage record that was tampered with', () => {
     const forged = new SampleRecord();
     while (forged.lines.length < signed + signedRecordsBehindMax) forged.add({ kind: 'opened' });
     forged.add({ kind: 'signed', signed, head, key, signature });
-    expect(await check(forged.lines)).toMatchObject({ signed: null, unsigned: { record: 1 }, broken: null });
+    expect(await check(forged.lines, { allowUnsigned: true })).toMatchObject({
+      signed: null,
+      unsigned: { record: 1 },
+      broken: null,
+    });
   });
 
   it('was cut in its last line', async () => {

@@ -30,6 +30,8 @@ export interface UsageCheckOptions {
    * License files that are in force after the last record. They name the newest signer if no earlier license is known.
    */
   readonly licensesAtEnd?: readonly string[];
+  /** Whether any number of records at the end may be unsigned. By default, more than servers leave is an error. */
+  readonly allowUnsigned?: boolean;
   /** Record number → hash, as an earlier check printed it. */
   readonly known?: ReadonlyMap<number, string>;
   /**
@@ -52,10 +54,7 @@ export interface UsageVerdict {
   readonly licenses: number;
   /** The newest signature, and how far it covers the record. */
   readonly signed: UsageSignature | null;
-  /**
-   * The first record that the newest signature does not cover. Servers sign within minutes, so signatures are missing
-   * if it is much older than the last record.
-   */
+  /** The first record that the newest signature does not cover. */
   readonly unsigned: UsageMoment | null;
   /** The number of records, without signatures, that no server of a vendor-signed license has signed. */
   readonly unsignedRecords: number;
@@ -101,15 +100,17 @@ class UsageCheck {
   readonly signatures: SignatureCheck;
   readonly #chain = new ChainCheck();
   readonly #known: ReadonlyMap<number, string>;
+  readonly #allowUnsigned: boolean;
   #first: UsageMoment | undefined;
   #last: (UsageMoment & { readonly hash: string }) | undefined;
   #records = 0;
   #licenses = 0;
   broken: UsageBreak | undefined;
 
-  constructor({ vendorKey, known = new Map() }: UsageCheckOptions) {
+  constructor({ vendorKey, known = new Map(), allowUnsigned = false }: UsageCheckOptions) {
     this.signatures = new SignatureCheck(vendorKey);
     this.#known = known;
+    this.#allowUnsigned = allowUnsigned;
   }
 
   take(record: UsageLine, text: string, place: UsagePosition): Promise<void> | undefined {
@@ -152,6 +153,7 @@ class UsageCheck {
 
   end(place: UsagePosition): UsageVerdict {
     this.broken ??= this.#chain.end() ?? this.#missing(place);
+    if (!this.#allowUnsigned) this.broken ??= this.signatures.overdue(place);
     const { records: unsignedRecords, reason: unsignedReason } = this.signatures.unsigned();
     return {
       valid: this.broken === undefined && unsignedReason === null,

@@ -15,6 +15,11 @@ import { type UsageLine, type UsageRecord, type UsageRecordHead, usageSignedByte
  */
 export const signedRecordsBehindMax = 16_384;
 
+/** Servers sign every ten minutes, so they never leave records unsigned for this much running time, ms. */
+const unsignedMsMax = 3_600_000;
+/** A longer pause between two records counts as this long, since it may be an outage or a step of the clocks, ms. */
+const pauseMsMax = 600_000;
+
 type LicenseRecord = Extract<UsageRecord, { readonly kind: 'license' }>;
 type SignedRecord = Extract<UsageRecord, { readonly kind: 'signed' }>;
 /** Number and license time of a record. */
@@ -87,6 +92,33 @@ export class SignatureCheck {
       records: this.#uncovered,
       reason: this.#uncovered > 0 || this.newest === undefined ? 'NO_SIGNATURE' : null,
     };
+  }
+
+  /** The error if the unsigned end of the record is longer than servers leave it. Call it after the last record. */
+  overdue(place: UsagePosition): UsageBreak | undefined {
+    const first = this.firstUncovered?.record;
+    if (first === undefined) return undefined;
+    const isTooMany = this.#find(first) === undefined;
+    if (!isTooMany && this.#runningMsSince(first) <= unsignedMsMax) return undefined;
+    return {
+      ...place,
+      code: 'SIGNATURES_MISSING',
+      record: first,
+      among: [first, this.#last],
+      message: `No signature covers ${recordsText(first, this.#last)}, although servers sign within minutes. The signatures may have been removed to hide a change.`,
+      expected: `a signature soon after record ${first}`,
+      found: 'none',
+    };
+  }
+
+  #runningMsSince(first: number): number {
+    let sumMs = 0;
+    for (let record = first; record < this.#last; record++) {
+      const pauseMs = Date.parse(this.#find(record + 1)!.at) - Date.parse(this.#find(record)!.at);
+      // A time that goes back or is invalid must not make the end look shorter.
+      sumMs += pauseMs >= 0 ? Math.min(pauseMs, pauseMsMax) : pauseMsMax;
+    }
+    return sumMs;
   }
 
   /**

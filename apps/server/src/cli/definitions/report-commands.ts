@@ -4,11 +4,13 @@ import type { CommandLine } from './command-line.ts';
 import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOptions } from './options.ts';
 
 const withSourceOptions = optionSet((command) =>
-  withAdminOptions(command).option(
-    '--license <file>',
-    'the license that was active when the oldest remaining usage record was written; needed if earlier records were deleted (repeatable)',
-    collect,
-  ),
+  withAdminOptions(command)
+    .option(
+      '--license <file>',
+      'the license that was active when the oldest remaining usage record was written; needed if earlier records were deleted (repeatable)',
+      collect,
+    )
+    .option('--allow-unsigned', 'accept usage records that have no verified signature'),
 );
 const withSpanOptions = optionSet((command) =>
   command
@@ -49,7 +51,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .option('-o, --out <file>', csvFile)
     .option(
       '--verify',
-      'read all records and verify their signatures (the default if there are few records, or with --json)',
+      'read all records, and fail unless their signatures can be verified; without it, all records are read if there are few, or with --json',
     )
     .option(
       '--no-verify',
@@ -84,14 +86,19 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(loadFeature, 'reportEstimate'));
   withSourceOptions(report.command('verify [path...]'))
     .description(
-      'check that no usage record was changed, added or removed. If the check fails, report the first invalid record and exit with code 1',
+      'check that the usage records are signed, and that none was changed, added or removed. If the check fails, report the first invalid record and exit with code 1',
     )
     .option(
       '--known <record:hash>',
       'check that a previously verified record is still present; specify the last record reported by `lic report verify` (repeatable)',
       collect,
     )
-    .option('--require-signed', 'exit with code 1 unless all records are signed by a licensed server')
+    .addOption(
+      new Option(
+        '--require-signed',
+        "fail even if only a server's newest records still await their signature",
+      ).conflicts('allowUnsigned'),
+    )
     .action(runs(load, 'verifyReport'));
   withSelectionOptions(report.command('export [path...]'))
     .description('export the usage records in their original JSON Lines format, or as CSV')

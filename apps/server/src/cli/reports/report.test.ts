@@ -9,6 +9,7 @@ const example = fileURLToPath(new URL('../../../../../examples/usage-record', im
 const vendor = `${example}/vendor.pub`;
 const files = (await readdir(example)).filter((name) => name.endsWith('.jsonl')).sort();
 const [first = '', second = ''] = await Promise.all(files.map((name) => readFile(`${example}/${name}`, 'utf8')));
+const report = (...args: string[]) => lic('report', ...args, '--vendor-key', vendor);
 
 it('verifies directories and ordered files, and reports what was verified', async () => {
   const whole = await lic('report', 'verify', example, '--vendor-key', vendor, '--json');
@@ -25,7 +26,7 @@ it('verifies directories and ordered files, and reports what was verified', asyn
   );
   expect(JSON.parse(one.stdout)).toEqual(verdict);
   const known = `${verdict.last.record}:${verdict.last.hash}`;
-  expect(await lic('report', 'verify', example, '--known', known)).toMatchObject({ code: 0 });
+  expect(await report('verify', example, '--known', known)).toMatchObject({ code: 0 });
   expect(await lic('report', 'verify', `${example}/${files[0]}`, '--known', known)).toMatchObject({
     code: 1,
     stdout: expect.stringContaining('KNOWN_MISSING'),
@@ -42,54 +43,77 @@ it('names the first invalid record, with its file and line, and exits with 1', a
   expect(stdout).toContain(`${directory.at(files[1] ?? '')}, line ${line}\n`);
   expect(stdout).toContain('(CHANGED)');
   // The valid records are still reported.
-  const report = await lic('report', directory.path);
-  expect(report).toMatchObject({ code: 1, stderr: expect.stringContaining('(CHANGED)') });
-  expect(report.stdout).toContain('compare');
+  const summary = await lic('report', directory.path);
+  expect(summary).toMatchObject({ code: 1, stderr: expect.stringContaining('(CHANGED)') });
+  expect(summary.stdout).toContain('compare');
 });
 
-it('never calls a record valid whose signatures were removed, and warns of it in every format', {
-  tags: 'slow',
-}, async () => {
-  await using directory = await TemporaryDirectory.make();
-  const [honest, forged] = [directory.at('honest.jsonl'), directory.at('forged.jsonl')];
-  const lines = (first + second).split('\n').slice(0, 15);
-  await writeFile(honest, `${lines.join('\n')}\n`);
+/** The first records of the example, edited, without their signatures, and with new hashes. */
+function forged(records: number): string {
   let previous = chainStart;
-  const rehashed = lines
+  return (first + second)
+    .split('\n')
+    .slice(0, records)
     .filter((line) => !line.includes('"kind":"signed"'))
     .map((text, at) => {
       const { hash: _hash, after: _after, ...record } = JSON.parse(text.replace('"inUse":2', '"inUse":1'));
       const { line, hash } = chainRecord(previous, { ...record, n: at + 1 });
       previous = hash;
       return `${line}\n`;
-    });
-  await writeFile(forged, rehashed.join(''));
-  const report = (...args: string[]) => lic('report', ...args, '--vendor-key', vendor);
+    })
+    .join('');
+}
 
-  expect(await report('verify', honest, '--require-signed')).toMatchObject({
-    code: 0,
-    stdout: expect.stringContaining('is valid'),
-  });
-  expect(await report(honest)).toMatchObject({ code: 0, stderr: '' });
-  expect(await lic('report', 'verify', honest, '--require-signed')).toMatchObject({
-    code: 1,
-    stdout: expect.stringContaining('(NO_VENDOR_KEY)'),
-  });
+const failure = (text: string) => ({ code: 1, stdout: expect.stringContaining(text) });
 
-  const verified = await report('verify', forged);
-  expect(verified).toMatchObject({ code: 0, stdout: expect.stringContaining('13 of 13 records have no verified') });
-  expect(verified.stdout).not.toContain('valid');
-  const required = await report('verify', forged, '--require-signed', '--json');
-  expect([required.code, JSON.parse(required.stdout)]).toMatchObject([1, { holds: false, valid: false }]);
-  for (const args of [[], ['--json'], ['--acts'], ['export'], ['export', '--format', 'csv']]) {
-    const { code, stdout, stderr } = await report(...args, forged);
-    expect([code, stderr]).toEqual([0, expect.stringContaining('Unsigned records')]);
-    expect(stdout).not.toContain('Unsigned');
-  }
-  expect(JSON.parse((await report(forged, '--json')).stdout).record).toMatchObject({
-    valid: false,
+it('fails in every format for a record whose signatures were removed, wherever it is stored', {
+  tags: 'slow',
+}, async () => {
+  await using directory = await TemporaryDirectory.make();
+  const file = directory.at(files[0] ?? '');
+  await writeFile(file, forged(15));
+  for (const path of [file, directory.path])
+    expect(await report('verify', path)).toMatchObject(failure('--allow-unsigned'));
+  expect(JSON.parse((await report('verify', file, '--json')).stdout)).toMatchObject({
+    holds: false,
     unsignedRecords: 13,
+    broken: { code: 'SIGNATURES_MISSING' },
   });
+  for (const args of [[], ['--json'], ['--acts'], ['export'], ['export', '--format', 'csv']]) {
+    expect(await report(...args, file)).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('SIGNATURES_MISSING'),
+    });
+    const allowed = await report(...args, file, '--allow-unsigned');
+    expect(allowed).toMatchObject({ code: 0, stderr: expect.stringContaining('Unsigned records') });
+  }
+  const allowed = await report('verify', file, '--allow-unsigned');
+  expect(allowed).toMatchObject({ code: 0, stdout: expect.stringContaining('13 of 13 records have no verified') });
+});
+
+it("accepts an unsigned end only in a server's own files, however short it is", { tags: 'slow' }, async () => {
+  await using directory = await TemporaryDirectory.make();
+  const exported = directory.at('usage.jsonl');
+  for (const text of [forged(4), first + second]) {
+    await writeFile(exported, text);
+    expect(await report('verify', exported)).toMatchObject(failure('--allow-unsigned'));
+    expect(await report('verify', exported, '--allow-unsigned')).toMatchObject({ code: 0 });
+    expect(await report(exported, '--verify')).toMatchObject({ code: 1 });
+    expect(await report(exported)).toMatchObject({ code: 0, stderr: expect.stringContaining('Unsigned records') });
+  }
+  expect(await report('verify', example)).toMatchObject({ code: 0 });
+  expect(await report('verify', example, '--require-signed')).toMatchObject(failure('(NO_SIGNATURE)'));
+});
+
+it('fails if it lacks the keys to verify the signatures', { tags: 'slow' }, async () => {
+  await using directory = await TemporaryDirectory.make();
+  const honest = directory.at('honest.jsonl');
+  await writeFile(honest, `${(first + second).split('\n').slice(0, 15).join('\n')}\n`);
+  expect(await report('verify', honest)).toMatchObject({ code: 0, stdout: expect.stringContaining('is valid') });
+  expect(await report(honest)).toMatchObject({ code: 0, stderr: '' });
+  for (const path of [honest, example])
+    expect(await lic('report', 'verify', path)).toMatchObject(failure('--vendor-key'));
+  expect(await report('verify', `${example}/${files[1]}`)).toMatchObject(failure('--license'));
 });
 
 it('exports the whole record or whole days byte for byte, and the export verifies', async () => {
@@ -98,7 +122,7 @@ it('exports the whole record or whole days byte for byte, and the export verifie
   expect(await lic('report', 'export', example, '-o', out)).toMatchObject({ code: 0 });
   expect((await modeOf(out)) & 0o137).toBe(0);
   expect(await readFile(out, 'utf8')).toBe(first + second);
-  expect(await lic('report', 'verify', out)).toMatchObject({ code: 0 });
+  expect(await report('verify', out, '--allow-unsigned')).toMatchObject({ code: 0 });
   expect(await readdir(directory.path)).toEqual(['usage.jsonl']);
   expect(await lic('report', 'export', example, '--from', '2026-12-17')).toMatchObject({ code: 0, stdout: second });
   expect(await lic('report', 'export', example, '--to', '2026-12-16')).toMatchObject({ code: 0, stdout: first });

@@ -14,23 +14,23 @@ import { gapMsOf, HeldBack, type Shift } from '@lic/usage/internal';
 import { print, visible } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
-import { openRecord, type SourceOptions } from './record-source.ts';
+import { isVerified, openRecord, type SourceOptions } from './record-source.ts';
 import { withSecondPass } from './second-pass.ts';
 import { showActions } from './show-actions.ts';
 import { showIncidents } from './show-incidents.ts';
-import { showVerdict, warnIfNotValid } from './show-verdict.ts';
+import { showVerdict, unverifiedText, warnIfNotValid } from './show-verdict.ts';
 import { writeWhole } from './whole-file.ts';
 
 /** A broken hash chain does not stop a command, but makes it exit with 1. */
 export const exitCodeOf = ({ broken }: UsageVerdict): number => (broken === null ? 0 : 1);
 /** `holds` is true if the exit code is 0. */
-export const verdictJson = (verdict: UsageVerdict) => ({ holds: verdict.broken === null, ...verdict });
+export const verdictJson = (verdict: UsageVerdict, holds = verdict.broken === null) => ({ holds, ...verdict });
 
 /** Options of `lic report verify`. */
 export interface VerifyOptions extends SourceOptions {
   /** `NUMBER:HASH`, as printed by an earlier check. */
   readonly known?: readonly string[];
-  /** Unsigned records fail the check. */
+  /** Even the newest records of a server must be signed. */
   readonly requireSigned?: boolean;
 }
 
@@ -46,13 +46,14 @@ export async function verifyReport(paths: readonly string[], options: VerifyOpti
     }),
   );
   const incidents = new IncidentCount();
-  const { lines, trust } = await openRecord(paths, options);
+  const { lines, trust, isLive } = await openRecord(paths, options);
   const verdict = await checkUsage(lines, { ...trust, known, visit: (record) => incidents.take(record) });
-  const holds = options.requireSigned === true ? verdict.valid : verdict.broken === null;
-  if (options.json === true) print(JSON.stringify({ holds, ...verdict, incidents: incidents.all }));
+  const holds = options.requireSigned === true ? verdict.valid : isVerified(verdict, { trust, isLive });
+  if (options.json === true) print(JSON.stringify({ ...verdictJson(verdict, holds), incidents: incidents.all }));
   else {
     showIncidents(incidents.all);
     showVerdict(verdict, trust.vendorKey !== undefined);
+    if (!holds && verdict.broken === null && options.requireSigned !== true) print(unverifiedText);
   }
   return holds ? 0 : 1;
 }

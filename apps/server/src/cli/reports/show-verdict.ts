@@ -5,6 +5,11 @@ import { momentText } from '../../output/readable.ts';
 
 const recordsText = (count: number): string => plural(count, 'record');
 
+const allowHint = 'To accept records without a verified signature, add --allow-unsigned.';
+
+/** Says why a check has failed although the chain is unbroken. */
+export const unverifiedText = `The usage record could not be verified. ${allowHint}`;
+
 /** Prints the result of a check. `isVendorKnown`: the licenses in the record were verified, too. */
 export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void {
   const { valid, records, first, last, licenses, broken } = verdict;
@@ -16,6 +21,7 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
       ['expected', plain(expected)],
       ['found', plain(found)],
     ]);
+    if (code === 'SIGNATURES_MISSING') print(allowHint);
     if (records === 0) return;
     print(`Up to that point, the chain contains ${recordsText(records)}:`);
   } else if (valid) print(`${style('green', 'The usage record is valid')}: ${recordsText(records)}.`);
@@ -26,7 +32,6 @@ export function showVerdict(verdict: UsageVerdict, isVendorKnown: boolean): void
     ['from', `record ${first.record}, ${plain(momentText(first.at))}: ${begin}`],
     ['to', `record ${last.record}, ${plain(momentText(last.at))}`],
     ['signed', signedText(verdict)],
-    ...lateText(verdict),
     ['licenses', licensesText(licenses, isVendorKnown)],
     ['newest', `${last.record}:${last.hash}`],
   ]);
@@ -39,6 +44,7 @@ export function warnIfNotValid(verdict: UsageVerdict): void {
     const { message, code, source, line } = broken;
     const what = style('red', 'The usage record is not valid', process.stderr);
     printError(`${what} at ${plain(`${source}, line ${line}: ${message}`)} (${code})`);
+    if (code === 'SIGNATURES_MISSING') printError(allowHint);
   } else if (!valid) printError(unsignedText(verdict, process.stderr));
 }
 
@@ -60,23 +66,6 @@ function signedText({ signed, unsigned }: UsageVerdict): string {
   const { record, server, key, at } = signed;
   const rest = unsigned === null ? '' : `; unsigned from record ${unsigned.record} on`;
   return `up to record ${record}, by ${plain(server ?? `the unknown key ${key}`)}, ${plain(momentText(at))}${rest}`;
-}
-
-/** Servers sign within minutes, so a longer time without a signature is suspicious. */
-const unsignedMsMax = 3_600_000;
-
-function lateText({ unsigned, last }: UsageVerdict): readonly (readonly [string, string])[] {
-  if (unsigned === null || last === null || Date.parse(last.at) - Date.parse(unsigned.at) < unsignedMsMax) return [];
-  const since = `record ${unsigned.record}, ${plain(momentText(unsigned.at))}`;
-  return [
-    [
-      '',
-      style(
-        'yellow',
-        `Servers normally sign new records within minutes. However, nothing has been signed since ${since}. Investigate the cause.`,
-      ),
-    ],
-  ];
 }
 
 function licensesText(licenses: number, isVendorKnown: boolean): string {

@@ -16,7 +16,9 @@ it('answers a large record from its summaries and says so, but verifies it on re
     stdout: expect.stringContaining('Add --verify to check its signatures'),
   });
   expect(await readdir(directory.path)).toContain('summaries');
-  expect((await lic('report', directory.path, '--verify')).stdout).toContain('the chain of 18 records is unbroken.');
+  expect((await lic('report', directory.path, '--verify', '--allow-unsigned')).stdout).toContain(
+    'the chain of 18 records is unbroken.',
+  );
 
   const [first = ''] = (await readdir(directory.path)).filter((name) => name.endsWith('.jsonl')).sort();
   await writeFile(directory.at(first), (await readFile(directory.at(first), 'utf8')).replace('"ana"', '"eve"'));

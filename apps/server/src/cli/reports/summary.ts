@@ -10,11 +10,11 @@ import { usageError } from '../../system/usage-error.ts';
 import type { SortColumn } from './feature-order.ts';
 import { type Fields, type FigureSource, openFigures } from './figure-source.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
-import { openRecord } from './record-source.ts';
-import { exitCodeOf, reportActions, verdictJson } from './report.ts';
+import { isVerified, openRecord } from './record-source.ts';
+import { reportActions, verdictJson } from './report.ts';
 import { withSecondPass } from './second-pass.ts';
 import { showSummary } from './show-summary.ts';
-import { warnIfNotValid } from './show-verdict.ts';
+import { unverifiedText, warnIfNotValid } from './show-verdict.ts';
 import { writeCsv } from './whole-file.ts';
 
 /** Options of `lic report`. */
@@ -47,15 +47,16 @@ export async function report(paths: readonly string[], options: ReportOptions): 
     const isDone = await quickReport(source, selection, options);
     if (isDone) return 0;
   }
-  const { usage, verdict } = await withSecondPass({ isRepeatable: !paths.includes('-') }, (shifts) =>
+  const { usage, verdict, holds } = await withSecondPass({ isRepeatable: !paths.includes('-') }, (shifts) =>
     readWhole(paths, { selection, shifts }, options),
   );
   // The records that name the license, the groups and the prices may have been deleted. The summaries still know them.
   const isPartial = mayBeQuick && (verdict.first?.record ?? 1) > 1;
   const summed = isPartial && (await source.summary({ ...selection, detail: 'all' }));
-  await show(summed ? withTermsOf(summed, usage) : usage, { selection, verdict }, options);
+  await show(summed ? withTermsOf(summed, usage) : usage, { selection, verdict, holds }, options);
   warnIfNotValid(verdict);
-  return exitCodeOf(verdict);
+  if (!holds && verdict.broken === null) printError(unverifiedText);
+  return holds ? 0 : 1;
 }
 
 function tableOf({ csv }: ReportOptions): SummaryTable | undefined {
@@ -94,7 +95,7 @@ async function readWhole(
   options: ReportOptions,
 ) {
   const { mask } = parseSelection(options);
-  const { lines, trust } = await openRecord(paths, options);
+  const { lines, trust, isLive } = await openRecord(paths, options);
   // If the record comes from the servers, seats in use are counted up to the present. With files, nothing is known
   // after the last record.
   const nowMs = paths.length === 0 ? runtime.now() : 0;
@@ -111,8 +112,9 @@ async function readWhole(
     },
   });
   const usage = figures.end();
+  const holds = options.verify === true ? isVerified(verdict, { trust, isLive }) : verdict.broken === null;
   const isEverybody = (selection.user ?? selection.group) === undefined;
-  return { usage: isEverybody ? advise(usage, figures.pricedPast) : usage, verdict };
+  return { usage: isEverybody ? advise(usage, figures.pricedPast) : usage, verdict, holds };
 }
 
 /** A server's summary is cut, so the long lists stay those of the records. */
@@ -125,7 +127,11 @@ const onlyHashesVerified = 'Verified: the chain of records is unbroken. Add --ve
 
 async function show(
   usage: Usage,
-  { selection, verdict }: { readonly selection: Selection; readonly verdict?: UsageVerdict },
+  {
+    selection,
+    verdict,
+    holds,
+  }: { readonly selection: Selection; readonly verdict?: UsageVerdict; readonly holds?: boolean },
   options: ReportOptions,
 ): Promise<void> {
   const table = tableOf(options);
@@ -139,7 +145,7 @@ async function show(
   }
   if (json === true) {
     const { zone, target, features, groups, projects, costs, longHolds, cut } = usage;
-    const record = verdict === undefined ? null : verdictJson(verdict);
+    const record = verdict === undefined ? null : verdictJson(verdict, holds);
     return print(
       JSON.stringify({
         ...usageSummaryOf(usage),
@@ -156,7 +162,7 @@ async function show(
     );
   }
   showSummary(usage, options);
-  if (verdict?.broken) return;
+  if (holds === false) return;
   print('');
   print(style('dim', verdict === undefined ? onlyHashesVerified : verifiedText(verdict)));
 }

@@ -185,7 +185,7 @@ describe('after a reset', () => {
 
   it('files that a shell lists by name are read in the order of their records', async () => {
     const { paths } = await recordOf(after(), november + 70);
-    expect(await checkUsage(linesOfPaths(paths.toSorted()))).toMatchObject({ broken: null });
+    expect(await checkUsage(linesOfPaths(paths.toSorted()), { allowUnsigned: true })).toMatchObject({ broken: null });
   });
 
   it('a forged reset after the newest record moves nothing in a statement', async () => {
