@@ -52,7 +52,7 @@ export async function openRecord(paths: readonly string[], options: SourceOption
     return {
       lines: usageRecordIn(path),
       trust: { ...trust, licensesAtEnd: splitLicenses(backup.license) },
-      isLive: backup.stopped !== undefined,
+      isLive: true,
     };
   if (paths.length > 0)
     return {
