@@ -13,7 +13,7 @@ def hold(feature: str, wait: float) -> bool:
     """Returns whether the seat was held all the time."""
     changes: list[Seat] = []
     # A real product has its vendor's key in its code.
-    with Client(servers_from("acme"), vendor_key=os.environ.get("LIC_VENDOR_KEY", ""), tls_only=True) as client:
+    with Client(servers_from("acme"), vendor_key=os.environ.get("LIC_VENDOR_KEY", "")) as client:
         with client.seat(feature, wait=wait, on_queued=report_position, on_change=changes.append) as seat:
             print("granted", seat.id, flush=True)
             for _ in sys.stdin:

@@ -58,7 +58,8 @@ def parse_addresses(entries: Sequence[str], tls_only: bool = False) -> list[Addr
     addresses = [parse_address(text) for text in texts if not text.lower().startswith(("ws://", "wss://"))]
     for address in addresses:
         if tls_only and address.scheme != "tls":
-            raise invalid("servers", f"has {address}, but this product connects only with TLS: use a tls:// address")
+            advice = "use a tls:// address, or ask the vendor to pass tls_only=False"
+            raise invalid("servers", f"has {address}, but this product connects only with TLS: {advice}")
     return addresses
 
 

@@ -64,7 +64,7 @@ class Client(ActivationCalls):
         project, product: For rules of the administrator's policy.
         timeout: For how many seconds a call looks for a server in control. It is tripled while a server has
             accepted the connection and is slow to answer. It also limits repeats at the vendor's service.
-        tls_only: Refuses `tcp://` addresses. Without it, a user can grant themselves seats through a relay.
+        tls_only: False accepts `tcp://` addresses, through which a user's relay can grant any number of seats.
         revoked_licenses, revoked_server_keys: License ids and identity keys of servers that are no longer trusted.
         proxy: An HTTP proxy to connect through, as `http://[user:password@]host:port`.
         booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
@@ -91,7 +91,7 @@ class Client(ActivationCalls):
         project: str | None = None,
         product: str | None = None,
         timeout: float = TIMEOUT_S,
-        tls_only: bool = False,
+        tls_only: bool = True,
         revoked_licenses: str | Sequence[str] = (),
         revoked_server_keys: str | Sequence[str] = (),
         proxy: str | None = None,

@@ -59,7 +59,7 @@ class DesktopCase(unittest.TestCase):
         def clock() -> Instant:
             return (now := self.clock())._replace(wall=now.wall + ahead_s)
 
-        options = {"vendor": "acme", "local_licenses": True, "timeout": BOUND_S, **options}
+        options = {"vendor": "acme", "local_licenses": True, "timeout": BOUND_S, "tls_only": False, **options}
         with mock.patch("lic_client._client.system_clock", clock), mock.patch("lic_client._runner.system_clock", clock):
             return self.cleanups.enter_context(Client(servers, VENDOR.public, **options))
 

@@ -37,7 +37,7 @@ STOP_S = 10
 
 class TriadCase(unittest.TestCase):
     def client(self) -> Client:
-        client = Client(TRIAD["servers"], TRIAD["vendorKey"], timeout=BOUND_S, tls_only=True)
+        client = Client(TRIAD["servers"], TRIAD["vendorKey"], timeout=BOUND_S)
         self.addCleanup(client.close)
         return client
 

@@ -17,7 +17,7 @@ class Tasks(unittest.IsolatedAsyncioTestCase):
     def setUp(self) -> None:
         self.server = FakeServer(license_file({"name": "render", "count": 10, "metered": "once"}))
         self.addCleanup(self.server.close)
-        self.client = AsyncClient(Client(self.server.address, VENDOR.public, timeout=BOUND_S))
+        self.client = AsyncClient(Client(self.server.address, VENDOR.public, timeout=BOUND_S, tls_only=False))
         self.addAsyncCleanup(self.client.close)
 
     async def asyncSetUp(self) -> None:

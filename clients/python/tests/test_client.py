@@ -80,10 +80,11 @@ class WithoutServers(unittest.TestCase):
             )
         self.assertRaisesRegex(InvalidArgument, '^"until"', self.client.borrow, "compare", "x", until="Friday")
 
-    def test_a_product_for_tls_refuses_a_plain_address_at_once(self) -> None:
+    def test_a_plain_address_is_refused_by_default(self) -> None:
         with mock.patch.dict(os.environ, ACME_LICENSE_SERVERS="127.0.0.1:1,tcp://127.0.0.1:2"):
-            with self.assertRaisesRegex(InvalidArgument, "tcp://127.0.0.1:2, but this product connects only with TLS"):
-                Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
+            with self.assertRaisesRegex(InvalidArgument, "tcp://127.0.0.1:2, .* only with TLS: .* tls_only=False"):
+                Client(servers_from("acme"), VALID["vendorKey"])
+            Client(servers_from("acme"), VALID["vendorKey"], tls_only=False).close()
 
     def test_a_product_for_tls_learns_no_plain_address_and_not_too_many(self) -> None:
         servers = Servers(parse_addresses(["a"], tls_only=True), mock.Mock(prove=None), mock.Mock())

@@ -118,7 +118,7 @@ class Hellos(FakeServerCase):
             warnings.simplefilter("ignore", DeprecationWarning)
             if (child := os.fork()) == 0:
                 try:
-                    Client(server.address, VENDOR.public, timeout=BOUND_S).seat("compare")
+                    Client(server.address, VENDOR.public, timeout=BOUND_S, tls_only=False).seat("compare")
                     os._exit(0 if seat.ended == "forked" else 1)
                 finally:
                     os._exit(2)

@@ -33,7 +33,7 @@ class FakeServerCase(unittest.TestCase):
         return server
 
     def client(self, *servers: FakeServer, **options: Any) -> Client:
-        options = {"vendor_key": VENDOR.public, "timeout": BOUND_S, **options}
+        options = {"vendor_key": VENDOR.public, "timeout": BOUND_S, "tls_only": False, **options}
         with mock.patch("lic_client._client.system_clock", self.now):
             client = Client([server.address for server in servers], **options)
         self.addCleanup(client.close)

@@ -15,7 +15,8 @@ import signal, socket, sys, lic_client
 reader, writer = socket.socketpair()
 writer.setblocking(False)
 signal.set_wakeup_fd(writer.fileno())
-with lic_client.Client(sys.argv[1], sys.argv[2], timeout=float(sys.argv[3])) as client, client.seat("compare"):
+client = lic_client.Client(sys.argv[1], sys.argv[2], timeout=float(sys.argv[3]), tls_only=False)
+with client, client.seat("compare"):
     assert signal.set_wakeup_fd(-1) == writer.fileno()
 print(*sys.modules)
 """

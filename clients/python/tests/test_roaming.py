@@ -171,6 +171,7 @@ class Gateways(unittest.TestCase):
             down.close()
             address = f"tcp://127.0.0.1:{gateway.port}"
             for servers in ([address], [address, down.address]):
-                with Client(servers, VENDOR.public, timeout=0.5) as client, self.assertRaises(Unavailable) as raised:
+                client = Client(servers, VENDOR.public, timeout=0.5, tls_only=False)
+                with client, self.assertRaises(Unavailable) as raised:
                     client.seat("compare")
                 self.assertEqual(raised.exception.message.endswith(SIGN_IN), len(servers) == 1, raised.exception)

@@ -73,7 +73,7 @@ class Holders:
         send(event="all", have=True, atMs=1000 * time.monotonic())
 
     def _take_seat(self, number: int) -> tuple[Seat, Client]:
-        client = Client(self._task["servers"], self._task["vendorKey"], f"user-{number}", "bench")
+        client = Client(self._task["servers"], self._task["vendorKey"], f"user-{number}", "bench", tls_only=False)
         while True:
             try:
                 # A seat's first change is always a loss or its end.

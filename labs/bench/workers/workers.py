@@ -20,7 +20,7 @@ def work(client: Client) -> None:
             failures.append(error)
 
 
-with Client(servers_from("acme"), vendor_key=os.environ["LIC_VENDOR_KEY"], tls_only=True) as shared:
+with Client(servers_from("acme"), vendor_key=os.environ["LIC_VENDOR_KEY"]) as shared:
     start = time.monotonic()
     threads = [threading.Thread(target=work, args=[shared]) for _ in range(workers)]
     for thread in threads:

@@ -24,7 +24,7 @@ process.stdin.resume();`;
 const pythonProduct = `
 import os, sys
 from lic_client import Client
-seat = Client([os.environ["LIC_SERVERS"]], os.environ["LIC_VENDOR_KEY"]).seat(sys.argv[1])
+seat = Client([os.environ["LIC_SERVERS"]], os.environ["LIC_VENDOR_KEY"], tls_only=False).seat(sys.argv[1])
 print("granted", flush=True)
 sys.stdin.read()`;
 

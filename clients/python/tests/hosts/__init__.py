@@ -18,7 +18,8 @@ ROOT = Path(__file__).parents[2]
 
 
 def new_client(**options: Any) -> Client:
-    return Client(os.environ["LIC_SERVERS"], os.environ["LIC_VENDOR_KEY"], timeout=BOUND_S, **options)
+    options = {"timeout": BOUND_S, "tls_only": False, **options}
+    return Client(os.environ["LIC_SERVERS"], os.environ["LIC_VENDOR_KEY"], **options)
 
 
 @contextmanager

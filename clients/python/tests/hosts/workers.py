@@ -18,7 +18,7 @@ BOUND_S = 30
 
 
 def new_client() -> Client:
-    return Client(SERVERS, VENDOR_KEY, timeout=BOUND_S)
+    return Client(SERVERS, VENDOR_KEY, timeout=BOUND_S, tls_only=False)
 
 
 # Each worker that is not a plain fork imports this module, and so has its own.

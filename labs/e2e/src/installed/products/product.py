@@ -8,7 +8,7 @@ if sys.argv[1] == "--host-id":
 
 changes: list[Seat] = []
 setting = servers_from("acme", fallback=[])
-with Client(setting, "@VENDOR_KEY@", tls_only=True, local_licenses=True, trial="@TRIAL@") as client:
+with Client(setting, "@VENDOR_KEY@", local_licenses=True, trial="@TRIAL@") as client:
     with client.seat(sys.argv[1], on_change=changes.append) as seat:
         print("granted", seat.source.kind, flush=True)
         sys.stdin.read()
