@@ -6,11 +6,24 @@ import { makeDirectory } from '../files/make-directory.ts';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { canChangeMode, restrictToOwner } from '../files/restrict-to-owner.ts';
+import { unusableConfig } from '../system/usage-error.ts';
 
 const tokenBytes = 32;
+/** A token has all permissions, and an attacker can guess without waiting for the delayed refusals. */
+const tokenCharsMin = 16;
 
 /** The path of the server's admin token. */
 export const adminTokenPath = (dataDirectory: string): string => join(dataDirectory, 'admin.token');
+
+/** Throws `CONFIG_INVALID` if somebody has written a guessable token. A file that can't be read is not judged. */
+export async function checkAdminToken(dataDirectory: string): Promise<void> {
+  const path = adminTokenPath(dataDirectory);
+  const token = (await readOwnFile(path).catch(() => '')).trim();
+  if (token === '' || token.length >= tokenCharsMin) return;
+  throw unusableConfig(
+    `${path}: expected at least ${tokenCharsMin} characters. Delete the file, and the server generates a token.`,
+  );
+}
 
 /**
  * Reads the admin token in a data directory. The first start generates it, with mode 0600, and gives the directory

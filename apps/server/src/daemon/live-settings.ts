@@ -7,7 +7,7 @@ import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { hasHostAndPort, hostIn } from '../config/address.ts';
-import { loadOrMakeAdminToken } from '../config/admin-token.ts';
+import { checkAdminToken, loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
 import { wantedSettingsOf } from '../config/ledger-settings.ts';
 import { readTlsFiles } from '../config/read-credentials.ts';
@@ -94,7 +94,8 @@ async function readFiles(config: ServerConfig) {
   };
 }
 
-function readAdminToken({ data }: ServerConfig): Promise<string> {
+async function readAdminToken({ data }: ServerConfig): Promise<string> {
+  await checkAdminToken(data);
   return asConfigError('data', data, 'a writable directory', loadOrMakeAdminToken(data));
 }
 

@@ -36,7 +36,7 @@ it('reloads token, certificate and log level on SIGHUP, and keeps running', { ta
   await writeFile(directory.at('old.token'), await readFile(directory.at('data', 'admin.token')));
   expect((await ask(directory.at('old.token'))).code).toBe(0);
 
-  await writeFile(directory.at('data', 'admin.token'), 'another\n');
+  await writeFile(directory.at('data', 'admin.token'), 'another-token-by-hand\n');
   await rm(directory.at('data', 'tls.pem'));
   await configure('warn', { lease: '90s', failbackAfter: '90s' });
   server.signal('SIGHUP');
