@@ -1076,7 +1076,13 @@ importers:
       jschardet:
         specifier: 4.1.0
         version: 4.1.0
+      papaparse:
+        specifier: 5.7.2
+        version: 5.7.2
     devDependencies:
+      '@types/papaparse':
+        specifier: 5.5.3
+        version: 5.5.3
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1099,6 +1105,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../text
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -33,7 +33,13 @@ export const mayImport = {
     'packages/shared/runtime',
     'packages/shared/sockets',
   ],
-  'packages/shared/usage': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/shared/runtime'],
+  'packages/shared/usage': [
+    'packages/interfaces',
+    'packages/protocol',
+    'packages/core',
+    'packages/shared/runtime',
+    'packages/shared/text',
+  ],
   'packages/integrations/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor-side/vendor-office': [
     'packages/interfaces',

@@ -168,7 +168,6 @@ export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts
 export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';
 export { parseActionFields } from './usage/action-fields.ts';
 export { chainRecord, chainStart, hashesOf } from './usage/chain.ts';
-export { type CsvValue, csvRow } from './usage/csv-row.ts';
 export { beginsUsageFile, readUsageFileName, usageFileName } from './usage/files.ts';
 export { parseUsageLine } from './usage/line.ts';
 export { parseMemberChanges } from './usage/member-changes.ts';

@@ -1,4 +1,4 @@
-import { csvRow } from '@lic/core/internal';
+import { csvRow } from '@lic/text/internal/csv';
 import { expect, it } from 'vitest';
 import { printedBy } from '../testing/printed.ts';
 import { plain, print, printTable, style } from './print.ts';

@@ -16,4 +16,3 @@ export {
   shortLastRow,
   wordOf,
 } from './spreadsheet/read-rows.ts';
-export { spreadsheetOf, textCell } from './spreadsheet/text-cell.ts';

@@ -1,8 +1,8 @@
 import { LicError } from '@lic/interfaces';
 import { plain, withLineFeeds } from '@lic/interfaces/internal';
 import { type DecodedText, decodeAnyText, type Encoding } from '@lic/text/internal';
+import { withoutTextMarks } from '@lic/text/internal/csv';
 import Papa from 'papaparse';
-import { withoutTextMarks } from './text-cell.ts';
 
 /** A row that is not empty. */
 export interface Row {

@@ -61,9 +61,7 @@ it('reads the chosen column, and warns of a row without a name', () => {
 });
 
 it('writes names so that a spreadsheet keeps them as text', () => {
-  expect(csvOf(['007', 'mar1', '=1+1', 'ann'])).toBe(
-    `\ufeffname,key\r\n"=""007""",k\r\n"=""mar1""",k\r\n'=1+1,k\r\nann,k\r\n`,
-  );
+  expect(csvOf(['007', 'mar1', '=1+1', 'ann'])).toBe(`\ufeffname,key\r\n'007,k\r\n'mar1,k\r\n'=1+1,k\r\nann,k\r\n`);
 });
 
 it('reads back the names of any file of keys', () => {

@@ -39,6 +39,10 @@ it.each(['=1+1', '+1', '-1', '@SUM(A1)', '＝1+1', '=HYPERLINK("http://evil.exam
   },
 );
 
+it('keeps a name as text in a spreadsheet that splits at semicolons', () => {
+  expect(recordCsvLine({ ...denied, user: 'x;=1+1;' }).split(';')[1]).toBe("'=1+1");
+});
+
 it("ends with a service's account and the label, which stays text", () => {
   expect(cellsOf(recordCsvLine({ ...denied, via: 'web', label: '=1+1' })).slice(-2)).toEqual(['web', "'=1+1"]);
 });

@@ -1,4 +1,4 @@
-import { type CsvValue, csvRow } from '@lic/core/internal';
+import { type CsvValue, csvRow } from '@lic/text/internal/csv';
 import type { UnchainedRecord } from '../records/mask.ts';
 
 /** The columns of a CSV export, with their meaning. The order is fixed, and new columns are added at the end. */
@@ -45,7 +45,7 @@ type Column = keyof typeof recordCsvColumns;
 const columns = Object.keys(recordCsvColumns) as Column[];
 
 /** The first line of an export (RFC 4180). */
-export const recordCsvHeader = `${columns.join(',')}\r\n`;
+export const recordCsvHeader: string = csvRow(columns);
 
 /** A record as a line of CSV (RFC 4180). Fields without a column are only in JSON Lines. */
 export function recordCsvLine(record: UnchainedRecord): string {

@@ -1,7 +1,7 @@
-import { type CsvValue, csvRow } from '@lic/core/internal';
 import type { SummaryTable } from '@lic/protocol';
 import type { FeatureUse, Usage, UsageCurve } from '@lic/protocol/api';
 import type { Costs } from '@lic/protocol/internal/api';
+import { type CsvValue, csvRow, spreadsheetOf } from '@lic/text/internal/csv';
 
 type Row = Readonly<Record<string, CsvValue | object>>;
 
@@ -82,7 +82,7 @@ export function curveCsv({ from, stepMs, curves }: UsageCurve): string {
 
 function linesOf(columns: readonly string[], rows: readonly Row[]): string[] {
   const lineOf = (row: Row) => csvRow(columns.map((column) => cellOf(row, column)));
-  return [`\uFEFF${csvRow(columns)}`, ...rows.map(lineOf)];
+  return [spreadsheetOf([columns]), ...rows.map(lineOf)];
 }
 
 function cellOf(row: Row, column: string): CsvValue {

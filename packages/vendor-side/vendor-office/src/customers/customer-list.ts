@@ -1,4 +1,4 @@
-import { csvRow } from '@lic/core/internal';
+import { csvRow } from '@lic/text/internal/csv';
 import * as z from 'zod';
 import { quantitiesText, type Reader } from '../causes/words.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';

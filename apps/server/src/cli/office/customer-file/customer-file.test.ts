@@ -138,7 +138,7 @@ it.each([
 });
 
 it('exports names as text', () => {
-  expect(writeCustomers([{ ...row, line: 2, licensee: '=1+1' }])).toContain(`\r\n"=""007""",'=1+1,`);
+  expect(writeCustomers([{ ...row, line: 2, licensee: '=1+1' }])).toContain(`\r\n'007,'=1+1,`);
 });
 
 it('reads back any export', () => {

@@ -1,4 +1,4 @@
-import { spreadsheetOf, textCell } from '@lic/http-api/internal';
+import { type CsvCell, spreadsheetOf } from '@lic/text/internal/csv';
 import type { CustomerRow } from '@lic/vendor/internal';
 import { type Column, columns } from './columns.ts';
 
@@ -7,17 +7,17 @@ export function writeCustomers(rows: readonly CustomerRow[]): string {
   return spreadsheetOf([columns, ...rows.map(cellsOf)]);
 }
 
-function cellsOf(row: CustomerRow): string[] {
-  const cells: Record<Column, string> = {
-    customer: textCell(row.customer),
-    licensee: textCell(row.licensee),
-    email: textCell(row.email ?? ''),
-    key: row.key ?? '',
-    product: textCell(row.product),
-    seats: String(row.seats),
+function cellsOf(row: CustomerRow): CsvCell[] {
+  const cells: Record<Column, CsvCell> = {
+    customer: { verbatim: row.customer },
+    licensee: { verbatim: row.licensee },
+    email: { verbatim: row.email ?? '' },
+    key: row.key,
+    product: { verbatim: row.product },
+    seats: row.seats,
     until: row.until ?? 'permanent',
     kind: row.kind,
-    subscription: textCell(row.subscription ?? ''),
+    subscription: { verbatim: row.subscription ?? '' },
     has_servers: row.hasServers === true ? 'yes' : '',
   };
   return columns.map((column) => cells[column]);
