@@ -166,7 +166,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     const line = policy.split('\n').length + 1;
     await editor.fill(`${policy}  rendr:\n    idle: 1h\n`);
     await tab.button('Check policy').click();
-    await tab.shows(new RegExp(`Line ${line}: .*no feature "rendr"`));
+    await tab.shows(new RegExp(`Line ${line - 1}: .*no feature "rendr"`));
 
     const text = `${policy}  render:\n    exclude: [{ user: kira }]\n`;
     await editor.fill(text);

@@ -16,6 +16,8 @@ export interface PolicyCheckOptions {
   readonly active?: PolicyDocument | undefined;
   /** License time. Without it, the dates of features are ignored. */
   readonly timeMs?: number | undefined;
+  /** The line of each feature's name, where an unknown name is reported. Default: at each of its rules. */
+  readonly featureLines?: ReadonlyMap<string, number>;
 }
 
 /**
@@ -28,7 +30,7 @@ export interface PolicyCheckOptions {
 export function checkPolicy(
   written: PolicyDocument,
   licensed: readonly LicenseFeature[],
-  { active, timeMs }: PolicyCheckOptions = {},
+  { active, timeMs, featureLines }: PolicyCheckOptions = {},
 ): readonly PolicyIssue[] {
   const features = timeMs === undefined ? licensed : presentFeatures(licensed, timeMs);
   const stale = new StaleRules(licensed, timeMs ?? Number.NEGATIVE_INFINITY);
@@ -37,9 +39,18 @@ export function checkPolicy(
   const activeErrors =
     active === undefined || errors.size === 0 ? [] : new RuleCheck(active, features).errors().values();
   const tolerated = new Set([...activeErrors].map(({ key }) => key));
+  const reportedNames = new Set<string>();
+  const reportError = (rule: PolicyRule, { problem }: RuleError): readonly PolicyIssue[] => {
+    const isAboutName = problem === check.bounds.unknownFeature(rule.feature);
+    const line = isAboutName ? featureLines?.get(rule.feature) : undefined;
+    if (line === undefined) return [issueOf(rule, problem)];
+    if (reportedNames.has(rule.feature)) return [];
+    reportedNames.add(rule.feature);
+    return [{ ...issueOf(rule, problem), line }];
+  };
   const issues = check.rules.flatMap((rule): readonly PolicyIssue[] => {
     const error = errors.get(rule);
-    if (error !== undefined && !tolerated.has(error.key)) return [issueOf(rule, error.problem)];
+    if (error !== undefined && !tolerated.has(error.key)) return reportError(rule, error);
     const reason = error?.problem ?? stale.reasonOf(rule);
     return (reason === undefined ? check.remarksOn(rule) : [reason]).map((problem) => ({
       ...issueOf(rule, problem),

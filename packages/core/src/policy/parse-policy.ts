@@ -41,6 +41,8 @@ export function parsePolicy(text: string): PolicyDocument {
 export function reviewPolicy(text: string): {
   readonly document: PolicyDocument;
   readonly warnings: readonly PolicyIssue[];
+  /** The line of each name under `features`. */
+  readonly featureLines: ReadonlyMap<string, number>;
   /** The line of each group that names a directory group. Absent if there is none. */
   readonly directoryLines?: ReadonlyMap<string, number>;
 } {
@@ -49,7 +51,8 @@ export function reviewPolicy(text: string): {
   if (reader.issues.length > 0) throw invalidPolicy(reader.issues);
   const warnings = [...reader.numberWarnings, ...nameWarnings(reader.names, document)];
   warnings.sort((a, b) => a.line - b.line);
-  return { document, warnings, ...(document.directoryGroups && { directoryLines: reader.directoryLines }) };
+  const { featureLines, directoryLines } = reader;
+  return { document, warnings, featureLines, ...(document.directoryGroups && { directoryLines }) };
 }
 
 /** Creates the error for a policy that is refused. */
@@ -100,6 +103,7 @@ class PolicyReader {
    * meaning.
    */
   readonly numberWarnings: PolicyIssue[] = [];
+  readonly featureLines = new Map<string, number>();
   readonly directoryLines = new Map<string, number>();
   readonly #lines = new LineCounter();
   readonly #text: string;
@@ -249,6 +253,7 @@ class PolicyReader {
       return;
     }
     for (const [feature, rules, at] of this.#pairs(node)) {
+      this.featureLines.set(feature, at);
       if (!isMap(rules) || rules.items.length === 0)
         this.#fail(at, `expected rules for the feature "${feature}", for example "max: [{ user: '*', count: 2 }]".`);
       else for (const [kind, value, where] of this.#pairs(rules)) this.#kind(feature, kind, value, where);
@@ -362,7 +367,7 @@ class PolicyReader {
     const [feature, version, ...rest] = name.split(' ');
     const pairs = isMap(node) ? this.#pairs(node) : [];
     const [first, ...others] = pairs.filter(([one]) => one !== 'from');
-    const [key, value] = first ?? ['', null];
+    const [key, value, at] = first ?? ['', null, line];
     const dated = pairs.find(([one]) => one === 'from');
     const from = dated && this.#day(dated[1], dated[2]);
     const per = priceKeys.get(key);
@@ -370,9 +375,12 @@ class PolicyReader {
     if (!isPolicyName(feature) || rest.length > 0 || (version !== undefined && !versionPattern.test(version)))
       this.#fail(line, `expected a feature, or a feature and its version such as "cad 12.0", not "${name}".`);
     else if (per === undefined || others.length > 0)
-      this.#fail(line, 'expected one of perYear, perMonth and perUnit, for example "{ perYear: 4800 }".');
+      this.#fail(
+        others[0]?.[2] ?? at,
+        'expected one of perYear, perMonth and perUnit, for example "{ perYear: 4800 }".',
+      );
     else if (typeof amount !== 'number' || !(amount >= 0 && amount <= policyLimits.amountMax))
-      this.#fail(line, `expected an amount from 0 to ${policyLimits.amountMax}, such as 4800 or 0.25.`);
+      this.#fail(at, `expected an amount from 0 to ${policyLimits.amountMax}, such as 4800 or 0.25.`);
     else return [{ line, feature, ...(version === undefined ? {} : { version }), amount, per, ...(from && { from }) }];
     return [];
   }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture, type TestClient } from '../ledger/testing/ledger-fixture.ts';
 import { checkPolicy } from './check-policy.ts';
-import { parsePolicy } from './parse-policy.ts';
+import { parsePolicy, reviewPolicy } from './parse-policy.ts';
 
 const page = readFileSync(new URL('../../../../docs/guides/administrator/policy.md', import.meta.url), 'utf8');
 const blocks = (kind: string) =>
@@ -25,7 +25,8 @@ describe('docs/guides/administrator/policy.md', () => {
   });
 
   it('has an invalid example policy, and shows its errors', () => {
-    const issues = checkPolicy(parsePolicy(bad), features);
+    const { document, featureLines } = reviewPolicy(bad);
+    const issues = checkPolicy(document, features, { featureLines });
     const actual = (isRemark?: true) =>
       issues.filter((issue) => issue.isRemark === isRemark).map(({ line: at, message }) => `line ${at}: ${message}`);
     expect(actual()).toEqual(errors.trim().split('\n'));

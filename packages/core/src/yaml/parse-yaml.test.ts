@@ -40,7 +40,7 @@ it.each([
   ['features: { 0815: { overdraft: 1 } }', 'the number 815'],
 ])('warns about the policy %s, which keeps its meaning', (line, why) => {
   const text = `policy: 1\n${line}`;
-  expect(reviewPolicy(text)).toEqual({
+  expect(reviewPolicy(text)).toMatchObject({
     document: parsePolicy(text),
     warnings: [{ line: 2, message: expect.stringContaining(why) }],
   });

@@ -15,6 +15,22 @@ it('limits pending dry runs, and lets an apply pass them', async () => {
   await expect(reviewer.readForCheck(request)).resolves.toMatchObject({ errors: [] });
 });
 
+it('reports a misspelled feature once, on the line of its name', async () => {
+  const text = 'policy: 1\nfeatures:\n  cda:\n    exclude:\n      - user: ann\n      - user: bob\n      - group: x';
+  const refusal = reviewer.readForCheck({ text, features: [{ name: 'cad', version: '1.0', count: 1 }] });
+  const issues = [
+    { line: 3, message: expect.stringContaining('no feature "cda"') },
+    { line: 7, message: expect.stringContaining('no group "x"') },
+  ];
+  await expect(refusal).rejects.toMatchObject({ details: { issues } });
+});
+
+it.each(['perYaer: 5', 'perYear: -5'])('reports the price "%s" on its own line', async (price) => {
+  const text = `policy: 1\nprices:\n  currency: EUR\n  features:\n    cad:\n      ${price}`;
+  const refusal = reviewer.readForCheck({ text, features: [] });
+  await expect(refusal).rejects.toMatchObject({ details: { issues: [{ line: 6 }] } });
+});
+
 it('accepts a rule for a feature that has expired, with a remark on its line', async () => {
   const text = 'policy: 1\nfeatures:\n  cad: { idle: 1h }\n  cam: { idle: 1h }';
   const cad = { name: 'cad', version: '1.0', count: 1 };

@@ -35,8 +35,8 @@ export type Review = ReviewedPolicy | Pick<ReviewedPolicy, 'errors'>;
 /** Parses a policy and checks it against the license. This can take seconds. */
 export function review({ text, features, ledgerVersion = 0, ...options }: ReviewRequest): Review {
   try {
-    const { document, warnings, directoryLines = new Map<string, number>() } = reviewPolicy(text);
-    const check = (one: PolicyDocument) => checkPolicy(one, features, options);
+    const { document, warnings, featureLines, directoryLines = new Map<string, number>() } = reviewPolicy(text);
+    const check = (one: PolicyDocument) => checkPolicy(one, features, { ...options, featureLines });
     const issues = [
       ...sizeIssues(text, document),
       ...ruleIssues(document, policyUnder(ledgerVersion, document, text), check),
