@@ -94,11 +94,13 @@ export {
 } from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
 export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';
+export type { Rejection } from './ledger/contract/replies.ts';
 export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/stored-wording.ts';
 export type { ClockStep, TimeResetPreview, TimeStepsView } from './ledger/contract/time-views.ts';
 export type { DirectoryGroupView, RivalServer, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
 export { createLedger } from './ledger/create-ledger.ts';
 export type { DirectoryViews, SettingsViews } from './ledger/ledger.ts';
+export type { DryRunViews, NamePreview } from './ledger/queries/dry-runs.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';

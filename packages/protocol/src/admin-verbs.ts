@@ -2,7 +2,7 @@ import type { AdminRole } from '@lic/core';
 import { adminNamePattern, adminRoles, ledgerLimits, licenseFilesMax, policyLimits } from '@lic/core/internal';
 import * as z from 'zod';
 import { checkoutItem, moreItems } from './checkout-item.ts';
-import { type Declaration, publicKey, signedIn, verb } from './declare-verb.ts';
+import { type Declaration, dryRun, publicKey, signedIn, verb } from './declare-verb.ts';
 import { ifUsed } from './if-used.ts';
 import { protocolLimits } from './limits.ts';
 import { querySchema } from './query-verbs.ts';
@@ -29,13 +29,13 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
     verb('drain', {
       help: 'Prevents a server from leading until it is undrained',
       role: 'operator',
-      fields: { server: drainedName.optional() },
+      fields: { server: drainedName.optional(), dryRun: dryRun() },
       result: facts.drained,
     }),
     verb('undrain', {
       help: 'Lets a drained server become the leader again',
       role: 'operator',
-      fields: { server: drainedName.optional() },
+      fields: { server: drainedName.optional(), dryRun: dryRun() },
       result: facts.drained,
     }),
     verb('transfer', {
@@ -45,6 +45,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         to: nameSchema
           .optional()
           .describe('a server name or rank; by default the most suitable other server is chosen'),
+        dryRun: dryRun(),
       },
       result: () => z.object({ inControl: z.int().describe('the rank'), name: z.string() }),
     }),
@@ -81,6 +82,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       fields: {
         grants: z.array(nameSchema).min(1).max(protocolLimits.grantsMax).describe('the ids of the grants'),
         reason,
+        dryRun: dryRun(),
       },
       result: facts.ended,
     }),
@@ -181,6 +183,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           ])
           .describe('`session`, or `user` and `host`, or one of the two'),
         reason,
+        dryRun: dryRun(),
       },
       result: facts.ended,
     }),
@@ -219,6 +222,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       role: 'operator',
       fields: {
         borrow: nameSchema.describe('the id shown in reports, such as `b12`'),
+        dryRun: dryRun(),
       },
       result: () =>
         z.object({
@@ -249,6 +253,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         version: nameSchema.optional().describe('the feature version, if several versions have named users'),
         free: nameSchema.optional().describe('the user who loses a seat'),
         user: nameSchema.optional().describe('the user who gets a seat'),
+        dryRun: dryRun(),
       },
       result: () =>
         z.object({
@@ -295,19 +300,20 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           .max(protocolLimits.rightMsMax)
           .optional()
           .describe('how long the role is valid; by default it never expires'),
+        dryRun: dryRun(),
       },
       result: () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant().optional() }),
     }),
     verb('adminRemove', {
       help: "Revokes an administrator's role, and ends all sign-ins under that name",
       role: 'admin',
-      fields: { name: nameSchema },
+      fields: { name: nameSchema, dryRun: dryRun() },
       result: () => z.object({ name: z.string() }),
     }),
     verb('adminSignOut', {
       help: 'Signs a person out of all sessions',
       role: 'admin',
-      fields: { name: nameSchema },
+      fields: { name: nameSchema, dryRun: dryRun() },
       result: () => z.object({ name: z.string() }),
     }),
     verb('signOut', {
@@ -328,6 +334,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
           .describe('the id of the notice, or its code if no other notice has that code'),
         undo: z.boolean().optional().describe('withdraws the acknowledgement'),
         note: z.string().max(ledgerLimits.noteCharsMax).optional().describe('why no action is being taken'),
+        dryRun: dryRun(),
       },
       result: () => z.object({ id: z.string(), acknowledged: z.boolean() }),
     }),

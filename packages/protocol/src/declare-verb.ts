@@ -29,3 +29,6 @@ export const publicKey = () =>
 
 /** A person who is signed in. */
 export const signedIn = () => z.object({ name: z.string(), role: z.enum(adminRoles), until: facts.instant() });
+
+/** The field that turns an action into its preview. */
+export const dryRun = () => z.boolean().optional().describe('only describes the effect, or fails as the action would');

@@ -1,5 +1,5 @@
 import * as z from 'zod';
-import { publicKey, verb } from './declare-verb.ts';
+import { dryRun, publicKey, verb } from './declare-verb.ts';
 import { protocolLimits } from './limits.ts';
 import { nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
@@ -65,11 +65,17 @@ export const userVerbs = () =>
     verb('userRemove', {
       help: 'Removes the personal keys of users or jobs, and ends their grants',
       role: 'operator',
-      fields: { names: batchOf(nameSchema) },
+      fields: { names: batchOf(nameSchema), dryRun: dryRun() },
       result: () =>
         z.object({
           removed: facts.texts(),
           unknown: facts.texts().describe('names that have no key'),
+          ending: z
+            .object({ grants: z.int(), queued: z.int() })
+            .optional()
+            .describe(
+              'in a dry run: the numbers of grants that would end, and of queued checkouts that would be denied',
+            ),
           grants: z
             .array(z.object({ id: z.string(), ...facts.holder(), feature: z.string(), count: z.number() }))
             .optional()
@@ -86,7 +92,7 @@ export const userVerbs = () =>
     verb('userRequire', {
       help: 'Sets whether checkouts require a personal key',
       role: 'admin',
-      fields: { isRequired: isRequired() },
+      fields: { isRequired: isRequired(), dryRun: dryRun() },
       result: () => z.object({ isRequired: isRequired() }),
     }),
   ] as const;

@@ -26,6 +26,7 @@ import { userKey } from './pools/holders.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { entriesOf, isTaken } from './pools/pools.ts';
 import { locateUser, locationDependencies } from './queries/client-location.ts';
+import { type DryRunViews, dryRunViews } from './queries/dry-runs.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
 import { type OpeningViews, openingViews } from './queries/opening-times.ts';
@@ -98,7 +99,7 @@ interface Prepared {
 /** Creates an empty ledger. The first command initializes it. */
 export function createLedger(
   options: LedgerOptions,
-): Ledger & DirectoryViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews & SettingsViews {
+): Ledger & DirectoryViews & DryRunViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews & SettingsViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -227,6 +228,7 @@ export function createLedger(
     shownDenial: (denial, attempt, wording) => shownDenial(state, denial, attempt, wording),
     holdingsOf: (session, shortage) => holdingsOf(state, session, shortage),
     sessionsInTheWay: (who, shortage) => sessionsInTheWay(state, who, shortage),
+    ...dryRunViews(() => state),
     ...openingViews(() => state),
     ...personalKeyViews(() => state),
     administrators: () => sortedAdministrators(state.administrators),

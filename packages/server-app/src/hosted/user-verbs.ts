@@ -1,5 +1,5 @@
 import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
-import { holderFieldsVersion, personalKeysVersion } from '@lic/core/internal';
+import { holderFieldsVersion, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
@@ -17,10 +17,19 @@ const invisible = /^\s|\s$|[\p{Cc}\p{Cs}]/u;
 export function userVerbsOf(issuer: Issuer): UserVerbs {
   return {
     userKeys,
+    credentialOf,
     userAdd: (context, request) => userAdd(context, request, issuer),
     userRemove: (context, request) => userRemove(context, request, issuer),
     userRequire: (context, request) => userRequire(context, request, issuer),
   };
+}
+
+/** A client without a personal key has the license key. So has any client, if that is enough and its own has expired. */
+function credentialOf({ ledger }: VerbContext, account: string): string {
+  const held = ledger.personalKeysOf?.(account) ?? [];
+  const own = held.find(({ name }) => name === account) ?? held[0];
+  const isUsed = own !== undefined && (own.standing === 'valid' || ledger.requiresPersonalKeys?.() === true);
+  return isUsed ? own.key : licenseKeyCredential;
 }
 
 async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>): Promise<OutcomeOf<'userKeys'>> {
@@ -91,10 +100,11 @@ async function userAdd(
 
 async function userRemove(
   context: VerbContext,
-  { names }: RequestOf<'userRemove'>,
+  { names, dryRun }: RequestOf<'userRemove'>,
   issuer: Issuer,
 ): Promise<OutcomeOf<'userRemove'>> {
   const keys = personalKeysIn(context);
+  if (dryRun === true) return previewRemoval(context, names);
   const before = keysOfNames(keys, names);
   const found = names.map((name) => ({ name, held: keys.personalKeysOf(name) }));
   await context.commit({ kind: 'userRemove', names });
@@ -111,12 +121,50 @@ async function userRemove(
   };
 }
 
+function previewRemoval(context: VerbContext, names: readonly string[]): OutcomeOf<'userRemove'> {
+  const keys = personalKeysIn(context);
+  const { removed, grantsEnding, queuedDenied } = context.ledger.previewKeyRemoval(names);
+  const removedNames = new Set(removed);
+  const unknown = names.filter((name) => !keys.personalKeysOf(name).some((held) => removedNames.has(held.name)));
+  const { grants, ...others } = remainderOf([...new Set(keys.holdingsOfUsers(removed).values())]);
+  const endingIds = new Set(grantsEnding);
+  return {
+    message: `This would remove ${keysText(removed.length)}.`,
+    result: {
+      removed: [...removed],
+      unknown,
+      ending: { grants: grantsEnding.length, queued: queuedDenied },
+      grants: grants.filter(({ id }) => !endingIds.has(id)),
+      ...others,
+      isRequired: keys.requiresPersonalKeys(),
+    },
+  };
+}
+
+function requirementPreview(context: VerbContext): string {
+  const valid = personalKeysIn(context)
+    .personalKeys()
+    .filter(({ standing }) => standing === 'valid').length;
+  const queued = plural(context.ledger.queuedWithLicenseKey(), 'queued checkout');
+  const who =
+    valid === 0
+      ? 'There are no valid personal keys, so no one will be able to check out a seat.'
+      : `Only the ${plural(valid, 'user')} with a valid personal key will be able to check out seats.`;
+  return `The license key will stop working for new checkouts, and ${queued} will be denied. Existing checkouts are not affected. ${who}`;
+}
+
 async function userRequire(
   context: VerbContext,
-  { isRequired }: RequestOf<'userRequire'>,
+  { isRequired, dryRun }: RequestOf<'userRequire'>,
   issuer: Issuer,
 ): Promise<OutcomeOf<'userRequire'>> {
   const keys = personalKeysIn(context);
+  if (dryRun === true) {
+    const message = isRequired
+      ? requirementPreview(context)
+      : 'Anyone who knows the license key will be able to check out seats under any name, including people who have left.';
+    return { message, result: { isRequired } };
+  }
   await context.commit({ kind: 'userRequire', on: isRequired });
   await keepAtHost(issuer);
   if (!isRequired)

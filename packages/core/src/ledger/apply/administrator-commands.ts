@@ -3,7 +3,7 @@ import type { ActionFields } from '../contract/action-fields.ts';
 import { mayActAs } from '../contract/admin-roles.ts';
 import { actionFieldsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import type { LedgerReply } from '../contract/replies.ts';
+import type { LedgerReply, Rejection } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import type { Administrator } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -15,7 +15,24 @@ type AdminState = Pick<LedgerState, 'administrators' | 'events' | 'timeMs'> & {
 };
 
 /** Grants or revokes an administrator's role. A new role replaces an existing one. */
-export function applyAdmin(state: AdminState, { name, right }: AdminCommand): LedgerReply {
+export function applyAdmin(state: AdminState, command: AdminCommand): LedgerReply {
+  const rejection = rejectAdmin(state, command);
+  if (rejection !== undefined) return rejection;
+  const { name, right } = command;
+  if (right === undefined) state.administrators.delete(name);
+  else {
+    const { key, role, untilMs } = right;
+    state.administrators.set(name, { name, key, role, ...(untilMs === undefined ? {} : { untilMs }) });
+  }
+  state.events.push({ kind: 'administrator', name, ...right });
+  return ok;
+}
+
+/** Why a role can't be granted or revoked. */
+export function rejectAdmin(
+  state: AdminState,
+  { name, right }: Pick<AdminCommand, 'name' | 'right'>,
+): Rejection | undefined {
   const { administrators } = state;
   if (right === undefined && !administrators.has(name))
     return rejected('UNKNOWN_ADMINISTRATOR', `There is no administrator ${name}. "lic admin list" shows all.`);
@@ -32,16 +49,12 @@ export function applyAdmin(state: AdminState, { name, right }: AdminCommand): Le
         'LAST_ADMINISTRATOR',
         `${name} is the last administrator with the role admin ${what}: add another one first.`,
       );
-  if (right !== undefined) {
-    if (others.some(({ key }) => key === right.key) || state.signIns.has(right.key))
-      return rejected('KEY_IN_USE', 'Another administrator has this key: each needs a secret of their own.');
-    if (others.length >= ledgerLimits.administratorsMax)
-      return rejected('TOO_MANY_ADMINISTRATORS', `There are ${others.length} administrators, which is the limit.`);
-    const { key, role, untilMs } = right;
-    administrators.set(name, { name, key, role, ...(untilMs === undefined ? {} : { untilMs }) });
-  } else administrators.delete(name);
-  state.events.push({ kind: 'administrator', name, ...right });
-  return ok;
+  if (right === undefined) return undefined;
+  if (others.some(({ key }) => key === right.key) || state.signIns.has(right.key))
+    return rejected('KEY_IN_USE', 'Another administrator has this key: each needs a secret of their own.');
+  if (others.length >= ledgerLimits.administratorsMax)
+    return rejected('TOO_MANY_ADMINISTRATORS', `There are ${others.length} administrators, which is the limit.`);
+  return undefined;
 }
 
 /** Notes when the expiry of a role was set, so that a reset of license time can correct it. */

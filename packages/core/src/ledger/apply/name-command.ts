@@ -2,16 +2,16 @@ import { compareParsed, readVersion } from '../../license/feature-versions.ts';
 import { makeEnding } from '../checkout/grants.ts';
 import type { NameCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import type { LedgerReply } from '../contract/replies.ts';
+import type { LedgerReply, Rejection } from '../contract/replies.ts';
 import { ok, rejected } from '../contract/replies.ts';
 import { nameOf, noSeatText } from '../denials/named-user-denials.ts';
 import { isSameUser, noteOffer } from '../pools/holders.ts';
-import { chooseSeat, type NoSeat, nameSeat } from '../pools/named-seat-assignment.ts';
+import { chooseSeat, type NoSeat, nameSeat, type SeatChoice } from '../pools/named-seat-assignment.ts';
 import { holderOfUser, isNamed, type NamedPool, seatOf } from '../pools/named-users.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewNamedSeat } from '../state/record-views.ts';
-import type { Borrow, NamedSeat } from '../state/records.ts';
+import type { Borrow, Grant, NamedSeat } from '../state/records.ts';
 import { sweep } from '../terms/sweep.ts';
 
 const codeOf: Readonly<Record<NoSeat, string>> = {
@@ -25,6 +25,32 @@ const codeOf: Readonly<Record<NoSeat, string>> = {
  * acceptable because the license limits the changes.
  */
 export function applyName(state: LedgerState, command: NameCommand): LedgerReply {
+  const decision = decideName(state, command);
+  if ('code' in decision) return decision;
+  const { pool, given, choice } = decision;
+  const { user } = command;
+  if (given !== undefined) freeSeat(state, pool, given);
+  if (choice !== undefined) nameSeat(state, pool, user!, choice);
+  // The change may serve queued checkouts, or make them unservable.
+  const holder = user === undefined ? undefined : holderOfUser(pool, user);
+  if (holder !== undefined) noteOffer(state, holder);
+  state.features.get(pool.featureName)!.queue.mayHaveStranded = true;
+  sweep(state, ledgerLimits.endsPerCommandMax);
+  return ok;
+}
+
+/** The seat that a command frees, and the one that it assigns. */
+interface NameDecision {
+  readonly pool: NamedPool;
+  readonly given: NamedSeat | undefined;
+  readonly choice: SeatChoice | undefined;
+}
+
+/** The change that a command asks for. */
+export type NameChange = Omit<NameCommand, 'kind' | 'at'>;
+
+/** Decides a change of named seats, and changes nothing. */
+export function decideName(state: LedgerState, command: NameChange): NameDecision | Rejection {
   const pool = namedPoolOf(state, command);
   if ('code' in pool) return pool;
   const { free, user } = command;
@@ -42,20 +68,10 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   }
   const choice = user === undefined || hasSeat ? undefined : chooseSeat(state, pool, user, given);
   if (typeof choice === 'string') return rejected(codeOf[choice], noSeatText(state, pool, user!, choice));
-  if (given !== undefined) freeSeat(state, pool, given);
-  if (choice !== undefined) nameSeat(state, pool, user!, choice);
-  // The change may serve queued checkouts, or make them unservable.
-  const holder = user === undefined ? undefined : holderOfUser(pool, user);
-  if (holder !== undefined) noteOffer(state, holder);
-  state.features.get(pool.featureName)!.queue.mayHaveStranded = true;
-  sweep(state, ledgerLimits.endsPerCommandMax);
-  return ok;
+  return { pool, given, choice };
 }
 
-function namedPoolOf(
-  state: LedgerState,
-  { feature, version: text }: NameCommand,
-): NamedPool | Extract<LedgerReply, { kind: 'rejected' }> {
+function namedPoolOf(state: LedgerState, { feature, version: text }: NameChange): NamedPool | Rejection {
   const pools = (state.features.get(feature)?.pools ?? []).filter(isNamed);
   const version = text === undefined ? undefined : readVersion(text);
   const found =
@@ -85,7 +101,11 @@ function freeSeat(state: LedgerState, pool: NamedPool, seat: NamedSeat): void {
   seat.isFree = true;
   pool.names.freed.add(seat);
   state.events.push({ kind: 'seatFreed', seat: viewNamedSeat(seat) });
+  for (const grant of grantsOn(pool, seat)) makeEnding(state, grant, 'revoked', 'the seat is for another user');
+}
+
+/** The grants of a seat's user. */
+export function* grantsOn(pool: NamedPool, seat: NamedSeat): Generator<Grant> {
   for (let grant = pool.firstGrant; grant !== undefined; grant = grant.next)
-    if (isSameUser(pool, identityOf(grant).user, seat.user))
-      makeEnding(state, grant, 'revoked', 'the seat is for another user');
+    if (isSameUser(pool, identityOf(grant).user, seat.user)) yield grant;
 }

@@ -1,6 +1,7 @@
 import { instant } from '../../usage/instant.ts';
 import type { SignInCommand, SignOutCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
+import type { Rejection } from '../contract/replies.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import type { SignIn } from '../contract/views.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -38,13 +39,7 @@ export function applySignIn(state: LedgerState, command: SignInCommand): LedgerR
 export function applySignOut(state: LedgerState, command: SignOutCommand): LedgerReply {
   forgetExpired(state);
   const ended = [...state.signIns.values()].filter((one) => isEndedBy(command, one));
-  if (ended.length === 0)
-    return rejected(
-      'NOT_SIGNED_IN',
-      command.name === undefined
-        ? 'This secret is not of a sign-in, or the sign-in has ended.'
-        : `${command.name} is not signed in. "lic admin list" shows who is.`,
-    );
+  if (ended.length === 0) return notSignedIn(command.name);
   for (const { key, name } of ended) {
     state.signIns.delete(key);
     if (key === command.key)
@@ -62,4 +57,14 @@ export function isEndedBy(command: SignOutCommand, { key, name }: Pick<SignIn, '
 function forgetExpired({ signIns, usedTokens, finalTimeMs: timeMs }: LedgerState): void {
   for (const { key, untilMs } of signIns.values()) if (untilMs <= timeMs) signIns.delete(key);
   for (const [token, untilMs] of usedTokens) if (untilMs <= timeMs) usedTokens.delete(token);
+}
+
+/** The rejection of a sign-out that finds no sign-in of this name, or of its own key. */
+export function notSignedIn(name: string | undefined): Rejection {
+  return rejected(
+    'NOT_SIGNED_IN',
+    name === undefined
+      ? 'This secret is not of a sign-in, or the sign-in has ended.'
+      : `${name} is not signed in. "lic admin list" shows who is.`,
+  );
 }

@@ -1,5 +1,5 @@
 import { periodEndMs, periodStartMs } from '../../license/period.ts';
-import type { LedgerReply } from '../contract/replies.ts';
+import type { Rejection } from '../contract/replies.ts';
 import { rejected } from '../contract/replies.ts';
 import type { PoolView } from '../contract/views.ts';
 import { addToMeter, type MeterId, readMeters } from '../pools/meter-records.ts';
@@ -15,13 +15,29 @@ import type { Borrow, Pool } from '../state/records.ts';
  * Counts the return of a borrow against its limit. Returns the rejection if the limit does not allow it, and then
  * counts nothing.
  */
-export function countReturn(state: LedgerState, borrow: Borrow): LedgerReply | undefined {
-  const { pool, count, untilMs } = borrow;
-  const limit = pool.returnLimit ?? borrow.returnLimit;
-  if (limit === undefined || state.timeMs >= untilMs) return undefined;
-  if (count > seatsLeft(state, pool, limit)) return rejectReturn(state, borrow, limit);
+export function countReturn(state: LedgerState, borrow: Borrow): Rejection | undefined {
+  const { pool, count } = borrow;
+  const limit = limitOn(state, borrow);
+  if (limit === undefined) return undefined;
+  const left = seatsLeftAfter(state, borrow, limit);
+  if (typeof left !== 'number') return left;
   addToMeter(state, meterIdOf(state, pool, limit), count);
   return undefined;
+}
+
+/** The early returns that would be left after this one. Undefined if it counts against no limit. */
+export function returnsLeftAfter(state: LedgerState, borrow: Borrow): number | Rejection | undefined {
+  const limit = limitOn(state, borrow);
+  return limit && seatsLeftAfter(state, borrow, limit);
+}
+
+function limitOn({ timeMs }: LedgerState, { pool, returnLimit, untilMs }: Borrow): ReturnLimit | undefined {
+  return timeMs < untilMs ? (pool.returnLimit ?? returnLimit) : undefined;
+}
+
+function seatsLeftAfter(state: LedgerState, borrow: Borrow, limit: ReturnLimit): number | Rejection {
+  const left = seatsLeft(state, borrow.pool, limit) - borrow.count;
+  return left < 0 ? rejectReturn(state, borrow, limit) : left;
 }
 
 /** Whether a return is free of the license's limit only because license time has reached the borrow's expiry. */
@@ -46,7 +62,7 @@ function meterIdOf({ timeMs }: LedgerState, { featureName, version }: Pool, { pe
   return { featureName: `${featureName}/returns`, version, per, startMs: periodStartMs(per, timeMs) };
 }
 
-function rejectReturn(state: LedgerState, borrow: Borrow, limit: ReturnLimit): LedgerReply {
+function rejectReturn(state: LedgerState, borrow: Borrow, limit: ReturnLimit): Rejection {
   const { seatsMax, per } = limit;
   const { pool, untilMs } = borrow;
   const { feature, count } = viewBorrow(borrow);

@@ -93,9 +93,12 @@ export const superseded: LedgerReply = refused(
 );
 
 /** An administrative or internal command that took no effect, and why. */
-export function rejected(code: string, message: string): Extract<LedgerReply, { kind: 'rejected' }> {
+export function rejected(code: string, message: string): Rejection {
   return { kind: 'rejected', code, message };
 }
 
 /** An administrative or internal command that took effect. */
 export const ok: LedgerReply = { kind: 'ok' };
+
+/** The reply to a command that the ledger refuses. */
+export type Rejection = Extract<LedgerReply, { kind: 'rejected' }>;

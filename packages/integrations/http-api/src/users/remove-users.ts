@@ -45,6 +45,10 @@ function roughly(name: string): string {
 }
 
 /** Removes the keys of any number of names, and yields the result of each batch. */
-export async function* removeUsers(ask: AskUsers, all: readonly string[]): AsyncGenerator<VerbResult<'userRemove'>> {
-  for (const names of batchesOf(all)) yield await ask({ verb: 'userRemove', names });
+export async function* removeUsers(
+  ask: AskUsers,
+  all: readonly string[],
+  options: { readonly dryRun?: boolean } = {},
+): AsyncGenerator<VerbResult<'userRemove'>> {
+  for (const names of batchesOf(all)) yield await ask({ verb: 'userRemove', names, ...options });
 }

@@ -14,7 +14,10 @@ export const acknowledge: Verb<'acknowledge'> = async ({ ledger, reports, commit
     );
   const notice = onlyOne(findNotice(await reports.brief(), request.notice), request.notice);
   const { id } = notice;
+  const isDryRun = request.dryRun === true;
   if (request.undo === true) {
+    if (isDryRun)
+      return { message: 'This notice will again ask everyone for attention.', result: { id, acknowledged: false } };
     await commit({ kind: 'notice', id });
     return {
       message: `This notice is no longer acknowledged: ${noticeText(notice)}`,
@@ -26,6 +29,11 @@ export const acknowledge: Verb<'acknowledge'> = async ({ ledger, reports, commit
       'NOTICE_CRITICAL',
       `A critical notice about the health of the license service can't be acknowledged. ${notice.advice}`,
     );
+  if (isDryRun)
+    return {
+      message: 'This notice will stay listed, but will not ask anyone for attention unless it changes or gets worse.',
+      result: { id, acknowledged: true },
+    };
   await commit({ kind: 'notice', id, acknowledged: { cause: causeOf(notice), by, note: request.note ?? '' } });
   return {
     message: `This notice is acknowledged for everyone until it changes: ${noticeText(notice)}`,

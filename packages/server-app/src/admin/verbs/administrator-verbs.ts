@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { foldCase, signInsVersion } from '@lic/core/internal';
+import { type DryRunViews, foldCase, refusalError, signInsVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import { roleTimeMs } from '../access/roles-in-force.ts';
@@ -30,23 +30,31 @@ export const admins: Verb<'admins'> = async ({ adminHooks, ledger, consensus, cl
   return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
 
-export const adminAdd: Verb<'adminAdd'> = async (context, { name, key, role, forMs }, by) => {
+export const adminAdd: Verb<'adminAdd'> = async (context, { name, key, role, forMs, dryRun }, by) => {
   const { adminHooks, administratorChanges, ledger, clock, commit, self } = context;
   if (role === 'helpdesk') requireSignIns(ledger);
   const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
   // A hosting service must be able to restore a customer's first administrator, whatever names the customer has added.
   const isByHostingService = by === self && adminHooks.keepAdministrators !== undefined;
-  await administratorChanges.run(async () => {
-    if (!isByHostingService) refuseOtherSpelling(ledger, name);
-    await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
-  });
-  await keepCopy(adminHooks);
+  const right = { key, role, ...(untilMs === undefined ? {} : { untilMs }) };
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
   const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
+  const result = { name, role, ...(until === undefined ? {} : { until }) };
+  if (dryRun === true) {
+    if (!isByHostingService) refuseOtherSpelling(ledger, name);
+    assertAllowed(ledger, { name, right });
+    const replaced = isReplaced ? ' The current secret will stop working immediately.' : '';
+    return { message: `${name} will have the role ${role}${end || ', without an expiry'}.${replaced}`, result };
+  }
+  await administratorChanges.run(async () => {
+    if (!isByHostingService) refuseOtherSpelling(ledger, name);
+    await commit({ kind: 'admin', name, right });
+  });
+  await keepCopy(adminHooks);
   return {
     message: `${name} has the role ${role} on all servers${end}.${isReplaced ? ` The previous secret of ${name} is no longer valid.` : ''}`,
-    result: { name, role, ...(until === undefined ? {} : { until }) },
+    result,
   };
 };
 
@@ -62,7 +70,7 @@ function refuseOtherSpelling(ledger: Pick<Ledger, 'administrators'>, name: strin
   );
 }
 
-export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, commit }, { name }) => {
+export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, commit }, { name, dryRun }, by) => {
   const isNamed = (one: { readonly name: string }): boolean => one.name === name;
   const isSignedIn = ledger.signIns?.().some(isNamed) === true;
   if (isSignedIn && !ledger.administrators().some(isNamed))
@@ -70,14 +78,29 @@ export const adminRemove: Verb<'adminRemove'> = async ({ adminHooks, ledger, com
       'UNKNOWN_ADMINISTRATOR',
       `${name} has a role from the identity provider. Revoke it there, and then run "lic admin sign-out ${name}".`,
     );
+  if (dryRun === true) {
+    assertAllowed(ledger, { name });
+    const isOwn = ledger.administrators().some((one) => isNamed(one) && one.key === by);
+    const effect = isOwn
+      ? 'Your own secret will stop working immediately, and you will be signed out.'
+      : `The secret for ${name} will stop working immediately.`;
+    return { message: isSignedIn ? `${effect} ${signOutText(name)}` : effect, result: { name } };
+  }
   await commit({ kind: 'admin', name });
   await keepCopy(adminHooks);
   if (isSignedIn) await commit({ kind: 'signOut', name });
   return { message: `${name} is no longer an administrator on any server.`, result: { name } };
 };
 
-export const adminSignOut: Verb<'adminSignOut'> = async ({ ledger, commit }, { name }) => {
+export const adminSignOut: Verb<'adminSignOut'> = async ({ ledger, commit }, { name, dryRun }) => {
   requireSignIns(ledger);
+  if (dryRun === true) {
+    const rejection = ledger.signOutRejection(name);
+    if (rejection !== undefined) throw refusalError(rejection);
+    const hasSecret = ledger.administrators().some((one) => one.name === name && ledger.administratorBy(one.key));
+    const secret = hasSecret ? ` The secret for ${name} keeps working.` : '';
+    return { message: `${signOutText(name)}${secret}`, result: { name } };
+  }
   await commit({ kind: 'signOut', name });
   return {
     message: `${name} is signed out everywhere, but can sign in again as long as the identity provider grants a role.`,
@@ -90,6 +113,15 @@ export const signOut: Verb<'signOut'> = async ({ ledger, commit }, _request, by)
   await commit({ kind: 'signOut', key: by });
   return { message: 'You are signed out.', result: {} };
 };
+
+function assertAllowed(ledger: DryRunViews, change: Parameters<DryRunViews['adminRejection']>[0]): void {
+  const rejection = ledger.adminRejection(change);
+  if (rejection !== undefined) throw refusalError(rejection);
+}
+
+function signOutText(name: string): string {
+  return `${name} will be signed out everywhere, but can sign in again as long as the identity provider grants them a role.`;
+}
 
 /** The change is in the ledger already. A failure must not pass for a refusal, after which a new secret is discarded. */
 async function keepCopy(hooks: VerbContext['adminHooks']): Promise<void> {

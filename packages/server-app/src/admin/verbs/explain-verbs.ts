@@ -51,7 +51,8 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   const { isHalted } = contextOf(items.map((item) => item.feature));
   const why = notInForce(ledger.summary(), { more, isHalted });
   if (why !== undefined) throw new LicError('NOT_READY', why, { retryable: true });
-  const supposed = { ...request, ...namesOf(asker), address: asker.address };
+  const credential = context.userVerbs.credentialOf?.(context, asker.via ?? user);
+  const supposed = { ...request, ...namesOf(asker), address: asker.address, ...(credential && { credential }) };
   const found = forecast(context, supposed);
 
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.

@@ -3,6 +3,8 @@ import type { SeatsAtEnd } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { hourMs, minuteMs, plural, pluralForm } from '@lic/interfaces/internal';
 import { inQuerySlices } from '../../options/query-slices.ts';
+import { borrowRefusal } from '../../sessions/borrows/borrow-service.ts';
+import { returnPreview, revocationPreview } from './grant-previews.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
@@ -11,12 +13,16 @@ export const revokedAtOnceMax = 1_000;
 
 type Revocation = Omit<Extract<LedgerCommand, { kind: 'revoke' }>, 'kind' | 'at'>;
 
-export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
+export const revoke: Verb<'revoke'> = async (context, { grants, reason, dryRun }) => {
   const { ledger } = context;
   const unknown = grants.filter((grant) => ledger.grant(grant) === undefined);
   if (unknown.length > 0) {
     const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current grants.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GRANT', grants: unknown } });
+  }
+  if (dryRun === true) {
+    const views = [...new Set(grants)].map((id) => ledger.grant(id)!);
+    return { message: revocationPreview(ledger, views), result: { grants } };
   }
   const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason });
@@ -27,14 +33,16 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
 };
 
 /** Ends all grants of a dead holder, in whatever sessions. Grants that it obtains meanwhile are not looked for. */
-export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
+export const remove: Verb<'remove'> = async (context, { holder, reason, dryRun }) => {
   const { ledger } = context;
   const found = await inQuerySlices(context, grantsOf(ledger, holder));
-  const grants = found.filter(({ state }) => state === 'active').map(({ id }) => id);
+  const active = found.filter(({ state }) => state === 'active');
+  const grants = active.map(({ id }) => id);
   if (grants.length === 0) {
     const message = `${holderText(holder)} holds no grant that can be removed. To list the holders, run \`lic status\` as an administrator.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
+  if (dryRun === true) return { message: revocationPreview(ledger, active), result: { grants } };
   const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason, as: 'removed' });
   return {
@@ -85,19 +93,25 @@ export function roundedUpText(ms: number): string {
 }
 
 /** Gives a borrow back without its client, which can't be notified and may use the seats until the borrow expires. */
-const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => {
+const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow, dryRun }) => {
   const view = ledger.borrow(borrow);
   if (view === undefined) {
     const message = `No borrowed seat has the id ${borrow}. \`lic status\` lists the borrowed seats.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_BORROW', borrow } });
   }
-  const seats = ledger.seatsAtEnd?.([view.id]);
-  await borrows.giveBack(borrow);
   const { id, user, host, feature, count, untilMs } = view;
   const until = new Date(untilMs ?? 0).toISOString();
+  const result = { borrow: id, user, host, feature, count, until };
+  if (dryRun === true) {
+    const left = ledger.returnsLeftAfter(borrow);
+    if (typeof left === 'object') throw borrowRefusal(left);
+    return { message: returnPreview(ledger, view, left), result };
+  }
+  const seats = ledger.seatsAtEnd?.([id]);
+  await borrows.giveBack(borrow);
   return {
     message: `${id} was returned. ${seatsText(seats, 0)} ${user}@${host} can't be notified, and may keep working until ${until}.`,
-    result: { borrow: id, user, host, feature, count, until },
+    result,
   };
 };
 

@@ -1,5 +1,7 @@
-import type { Ledger, NamedSeatView } from '@lic/core';
+import type { Ledger, NamedSeatView, PoolView } from '@lic/core';
+import { type NamePreview, refusalError } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { spellingsOf, userKeyIn } from './same-user.ts';
 import type { Verb } from './verbs.ts';
 
@@ -35,18 +37,25 @@ export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) =
 };
 
 /** Takes a named seat from a user, or gives it to one. */
-export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version, free, user }) => {
+export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version, free, user, dryRun }) => {
   const asked = {
     feature,
     ...(version === undefined ? {} : { version }),
     ...(free === undefined ? {} : { free }),
     ...(user === undefined ? {} : { user }),
   };
+  if (dryRun === true) {
+    const preview = ledger.previewName(asked);
+    if ('code' in preview) throw refusalError(preview);
+    const changesLeft = changesLeftOf(ledger, feature) - (preview.isReassignment ? 1 : 0);
+    const changed = preview.isFreed || preview.isAssigned;
+    return { message: previewText(asked, preview), result: { ...asked, changesLeft, changed } };
+  }
   const seatsBefore = seatsHeldBy(ledger, feature, [user, free]);
   await commit({ kind: 'name', ...asked });
   const changed = seatsHeldBy(ledger, feature, [user, free]) !== seatsBefore;
-  const pools = ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
-  const changesLeft = pools.reduce((sum, { named }) => sum + named!.changesLeft, 0);
+  const pools = namedPoolsOf(ledger, feature);
+  const changesLeft = changesLeftOf(ledger, feature);
   const isTaken = free !== undefined && (user === undefined || !spellingsOf(ledger, user)(free));
   const taken = !isTaken
     ? ''
@@ -63,6 +72,35 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   const message = [taken, given].filter((text) => text !== '').join(' ');
   return { message, result: { ...asked, changesLeft, changed } };
 };
+
+function namedPoolsOf(ledger: Ledger, feature: string): readonly PoolView[] {
+  return ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
+}
+
+function changesLeftOf(ledger: Ledger, feature: string): number {
+  return namedPoolsOf(ledger, feature).reduce((sum, { named }) => sum + named!.changesLeft, 0);
+}
+
+function previewText(
+  { feature, free, user }: { readonly feature: string; readonly free?: string; readonly user?: string },
+  { version, isFreed, grantsEnding, isAssigned, isReassignment, changesLeft }: NamePreview,
+): string {
+  const seat = `seat of ${feature} ${version}`;
+  const vacancy =
+    changesLeft === 0
+      ? `The license allows no more reassignments in this period, so only ${free} can get the seat until the next one.`
+      : `The seat goes to the next user who is assigned one or checks one out, which may be ${free} again.`;
+  const sentences = [
+    isFreed && `${free} will lose their ${seat}.`,
+    grantsEnding > 0 && `${plural(grantsEnding, 'checkout')} will be told to stop.`,
+    isFreed && !isAssigned && vacancy,
+    isAssigned && `${user} will get a ${seat} that no one else can use.`,
+    user !== undefined && !isAssigned && `${user} already has a ${seat}.`,
+    isReassignment && `This counts as a reassignment, and leaves ${changesLeft} in this period.`,
+    !isFreed && !isAssigned && 'Nothing will change.',
+  ];
+  return sentences.filter((sentence) => sentence !== false).join(' ');
+}
 
 /** The named seats of a feature that these users own, as a text to compare. */
 function seatsHeldBy(ledger: Ledger, feature: string, users: readonly (string | undefined)[]): string {

@@ -92,7 +92,10 @@ export type Verb<Name extends ControlRequest['verb']> = (
 ) => Promise<OutcomeOf<Name>>;
 
 /** The verbs that manage personal keys. */
-export type UserVerbs = { readonly [Name in 'userKeys' | 'userAdd' | 'userRemove' | 'userRequire']: Verb<Name> };
+export type UserVerbs = { readonly [Name in 'userKeys' | 'userAdd' | 'userRemove' | 'userRequire']: Verb<Name> } & {
+  /** The credential that a client of this account would present. Absent if the server ignores keys. */
+  readonly credentialOf?: (context: VerbContext, account: string) => string;
+};
 
 /** Whether a verb is carried out by `RecoveryService`. */
 export function isRecoveryRequest(request: AdminRequest): request is RecoveryRequest {

@@ -6,7 +6,14 @@ import * as z from 'zod';
 import type { MemberContext } from '../replica/context.ts';
 import { quietRounds } from '../replica/quiet-rounds.ts';
 import { ControlHistory } from './control-history.ts';
-import { caughtUpEntriesMax, decideFailback, type FailbackDecision, nextFailbackWaitMs } from './failback.ts';
+import {
+  caughtUpEntriesMax,
+  decideFailback,
+  type FailbackDecision,
+  type FailbackFacts,
+  type FailbackMember,
+  nextFailbackWaitMs,
+} from './failback.ts';
 import { controlCallMs, LeadershipTransfers } from './leadership-transfers.ts';
 
 /**
@@ -91,11 +98,13 @@ export class FailbackController extends PeriodicTask {
     });
     calls.handle('control.expect', (params) => {
       const { suspend, reason } = expectSchema.parse(params);
-      this.#assertElectable();
-      this.#assertReady();
-      if (optionalTransfers.has(reason)) this.#assertTrusted(reason);
+      this.#assertCanTakeOver(reason);
       this.#expected = { untilMs: runtime.monotonic() + expectMs, suspend, reason };
       this.#updateElectable();
+      return null;
+    });
+    calls.handle('control.check', () => {
+      this.#assertCanTakeOver('transfer');
       return null;
     });
     calls.handle('control.unexpect', () => {
@@ -229,7 +238,27 @@ export class FailbackController extends PeriodicTask {
     const nowMs = this.#parts.runtime.monotonic();
     if (this.#parts.isOverloaded()) this.#overloadedMs = nowMs;
     if (this.transfers.pending !== undefined) return null;
+    return decideFailback(this.#facts(status, nowMs));
+  }
+
+  /** Where leadership would move, once any wait is over, if this server were drained or undrained. */
+  foresee({ id, isDrained }: Pick<FailbackMember, 'id' | 'isDrained'>): FailbackDecision | null {
+    const { consensus, runtime } = this.#parts;
+    const facts = this.#facts(consensus.status(), runtime.monotonic());
+    const supposed = <Member extends FailbackMember>(member: Member): Member =>
+      member.id === id ? { ...member, isDrained } : member;
     return decideFailback({
+      ...facts,
+      self: supposed(facts.self),
+      others: facts.others.map(supposed),
+      isOverloaded: false,
+      isAwaitingHolders: false,
+      waitMs: -Infinity,
+    });
+  }
+
+  #facts(status: ConsensusStatus, nowMs: number): FailbackFacts {
+    return {
       nowMs,
       mode: this.#parts.options.failback ?? 'auto',
       self: this.transfers.member(this.#parts.self, this.#isAlarmed(status) || this.#isCertificateRefused()),
@@ -238,7 +267,7 @@ export class FailbackController extends PeriodicTask {
       isOverloaded: nowMs - this.#overloadedMs < this.#waitMs,
       isAwaitingHolders: this.#parts.isAwaitingHolders(),
       waitMs: this.#waitMs,
-    });
+    };
   }
 
   /** Logs that a stand-by is lost or back. */
@@ -288,6 +317,12 @@ export class FailbackController extends PeriodicTask {
 
   #isAlarmed({ trouble }: ConsensusStatus): boolean {
     return this.#parts.clock.alarm || trouble !== null;
+  }
+
+  #assertCanTakeOver(reason: string): void {
+    this.#assertElectable();
+    this.#assertReady();
+    if (optionalTransfers.has(reason)) this.#assertTrusted(reason);
   }
 
   /** Refuses a transfer for which consensus would not campaign. */

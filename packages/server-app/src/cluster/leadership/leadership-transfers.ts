@@ -1,4 +1,4 @@
-import type { ConsensusStatus, PeerId } from '@lic/interfaces';
+import { type ConsensusStatus, isLicError, type PeerId } from '@lic/interfaces';
 import type { ControlReason } from '@lic/protocol/internal';
 import type { MemberContext } from '../replica/context.ts';
 import { caughtUpEntriesMax, type FailbackMember, type FailbackPeer } from './failback.ts';
@@ -53,6 +53,16 @@ export class LeadershipTransfers {
       this.#moving = undefined;
     });
     return this.#moving;
+  }
+
+  /** Throws the refusal with which a server would answer an operator's transfer. */
+  async check(to: PeerId): Promise<void> {
+    try {
+      await this.#parts.calls.call(to, 'control.check', null, controlCallMs);
+    } catch (error) {
+      // A server of the previous release does not know this call.
+      if (isLicError(error, 'TRANSFER_FAILED') || isLicError(error, 'NOT_READY')) throw error;
+    }
   }
 
   async #announceAndMove(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {

@@ -11,16 +11,19 @@ interface ManualTransferParts extends Pick<MemberContext, 'self' | 'roster'> {
  * Transfers leadership at an operator's request, to `to` or else to the best other server. This suspends failback
  * until the next unplanned change of the leader. Throws `TRANSFER_FAILED` if no server can take over.
  */
-export async function transferManually(
-  { self, roster, transfers }: ManualTransferParts,
-  to: PeerId | undefined,
-): Promise<PeerEndpoint> {
+export async function transferManually(parts: ManualTransferParts, to: PeerId | undefined): Promise<PeerEndpoint> {
+  const endpoint = transferTarget(parts, to);
+  await parts.transfers.move(endpoint.id, true, 'transfer');
+  return endpoint;
+}
+
+/** The server to which {@link transferManually} would move leadership. Throws as it does. */
+export function transferTarget({ self, roster, transfers }: ManualTransferParts, to: PeerId | undefined): PeerEndpoint {
   if (transfers.pending !== undefined)
     throw refusal('A leadership transfer is already in progress. Check `lic status`, then try again.');
   const target = transfers.candidates().find(({ id }) => to === undefined || id === to);
   const endpoint = roster.servers.find(({ id }) => id === target?.id);
   if (endpoint === undefined) throw refusal(whyNot(to, self));
-  await transfers.move(endpoint.id, true, 'transfer');
   return endpoint;
 }
 

@@ -1,5 +1,12 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import type { DirectoryViews, HoldingViews, OpeningViews, QueueViews, SettingsViews } from '@lic/core/internal';
+import type {
+  DirectoryViews,
+  DryRunViews,
+  HoldingViews,
+  OpeningViews,
+  QueueViews,
+  SettingsViews,
+} from '@lic/core/internal';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
@@ -44,7 +51,7 @@ export interface ServerContext {
   readonly adminHooks: AdminHooks;
   /** The key under which a client's address counts in the limits of one address. */
   readonly limitKeyOf: (address: string) => string;
-  readonly ledger: Ledger & DirectoryViews & HoldingViews & OpeningViews & QueueViews & SettingsViews;
+  readonly ledger: Ledger & DirectoryViews & DryRunViews & HoldingViews & OpeningViews & QueueViews & SettingsViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;
   readonly serverAddresses: ServerAddresses;

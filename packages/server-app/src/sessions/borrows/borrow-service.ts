@@ -1,5 +1,5 @@
 import { type GrantView, parseLicense } from '@lic/core';
-import { signBorrowToken, verifyBorrowToken, wordedRefusal } from '@lic/core/internal';
+import { type Rejection, signBorrowToken, verifyBorrowToken, wordedRefusal } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowMessage, ServerMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
@@ -109,11 +109,13 @@ export class BorrowService {
 
   async #commit(command: Parameters<Propose>[0]): Promise<void> {
     const { reply } = await this.#parts.propose(command);
-    if (reply.kind === 'rejected')
-      throw new LicError('BORROW_REFUSED', wordedRefusal(reply.message), {
-        details: { ...reply.details, reason: reply.code },
-      });
+    if (reply.kind === 'rejected') throw borrowRefusal(reply);
   }
+}
+
+/** The error for a command about a borrow that the ledger rejects. */
+export function borrowRefusal({ code, message, details }: Rejection): LicError {
+  return new LicError('BORROW_REFUSED', wordedRefusal(message), { details: { ...details, reason: code } });
 }
 
 function codeOf(error: unknown): string {

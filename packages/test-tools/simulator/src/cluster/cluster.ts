@@ -202,6 +202,7 @@ export class Cluster {
     options: {
       readonly user?: string;
       readonly host?: string;
+      readonly identity?: { readonly host?: string; readonly project?: string; readonly product?: string };
       readonly clock?: VirtualClockOptions;
       readonly vendorKey?: VendorKeys;
     } = {},
@@ -211,7 +212,7 @@ export class Cluster {
       servers: this.servers.map(({ address }) => address),
       transports: [this.network.transport(host)],
       vendorKey: options.vendorKey ?? vendor.publicKey,
-      identity: { user: options.user ?? host, host },
+      identity: { user: options.user ?? host, host, ...options.identity },
       runtime: this.world.runtime(host, options.clock),
     });
   }

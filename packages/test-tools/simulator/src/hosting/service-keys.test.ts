@@ -49,6 +49,31 @@ it("lets only a service's key name users, also when keys are required and after 
   }),
 );
 
+it('forecasts checkouts with the key that their account has, and previews its removal', { tags: 'slow' }, () =>
+  onPair(async (pair) => {
+    const { send, issue } = administratorOf(pair);
+    await using service = await issue('web', { isService: true });
+    await issue('eve');
+    const explain = (user: string, via?: string) =>
+      send({ verb: 'explain', feature, count: 1, host: 'pod', user, ...(via && { via }) });
+    await send({ verb: 'userRequire', isRequired: true, dryRun: true });
+    expect(await explain('ann')).toMatchObject({ granted: true });
+    await send({ verb: 'userRequire', isRequired: true });
+    expect(await explain('ann')).toMatchObject({ code: 'KEY_REQUIRED' });
+    expect(await explain('ann', 'eve')).toMatchObject({ code: 'KEY_OTHER_USER' });
+    expect(await explain('ann', 'web')).toMatchObject({ granted: true });
+
+    const grant = await service.checkout(feature, { user: 'eve' });
+    const ended = new Promise((resolve) => grant.on('ended', resolve));
+    const removal = { verb: 'userRemove' as const, names: ['eve', 'nobody'] };
+    const result = { removed: ['eve'], unknown: ['nobody'], grants: [] };
+    expect(await send({ ...removal, dryRun: true })).toMatchObject({ ...result, ending: { grants: 1, queued: 0 } });
+    expect(await send(removal)).toMatchObject(result);
+    await ended;
+    expect(await explain('eve', 'web')).toMatchObject({ code: 'EXCLUDED' });
+  }),
+);
+
 it('keeps the kind of a replaced key, but not of a removed one', { tags: 'slow' }, () =>
   onPair(async (pair) => {
     const { send, issue } = administratorOf(pair);
