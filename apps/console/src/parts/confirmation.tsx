@@ -10,6 +10,7 @@ import { resumeUpdates } from '../page/pause.ts';
 import { route } from '../page/route.ts';
 import { forgetFields, useKeptFields } from '../page/use-kept-fields.ts';
 import { useTask } from '../page/use-task.ts';
+import { ActionPreview, type PreviewableRequest, previewOf } from './action-preview.tsx';
 import { Icon } from './icon.tsx';
 import { Failure } from './loaded.tsx';
 import { Message } from './texts.tsx';
@@ -21,7 +22,8 @@ export interface Action {
   /** Replaces it in a dialog that only leads to a preview. */
   readonly submitText?: string;
   readonly title: string;
-  readonly effect: ComponentChildren;
+  /** What holds in any state of the servers. All else comes from `preview`. */
+  readonly effect?: ComponentChildren;
   /** The action is destructive. */
   readonly isHarmful?: boolean;
   /** Sets its button apart from a milder action beside it. */
@@ -36,6 +38,11 @@ export interface Action {
   };
   /** Shown below the input. `run` gets the values of the named fields in it. */
   readonly details?: ComponentChildren;
+  /**
+   * Asks the server for a dry run, and resolves to its message. It is asked again when the form changes, but not for an
+   * optional input, which must not affect the outcome.
+   */
+  readonly preview?: (input: string, form: FormData) => Promise<string>;
   /** Resolves to the message to show, if there is one. */
   run(input: string, form: FormData): Promise<string | undefined>;
 }
@@ -50,6 +57,11 @@ function dismiss(): void {
 
 /** Sends an admin request, and resolves to the server's message. */
 export const send = async (request: ControlRequest): Promise<string> => (await connection.admin(request)).message;
+
+/** The preview and the run of an action that is one request. */
+export function sending(requestOf: (input: string) => PreviewableRequest): Pick<Action, 'preview' | 'run'> {
+  return { preview: (input) => previewOf(requestOf(input)), run: (input) => send(requestOf(input)) };
+}
 
 /** Opens the confirmation of an action, in place of one that is open. */
 export function askToConfirm(action: Action): void {
@@ -123,16 +135,28 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState('');
   const task = useTask();
+  const form = useRef<HTMLFormElement>(null);
+  const [edits, setEdits] = useState(0);
+  const [previewed, setPreviewed] = useState<string>();
+  const requiredText = input?.isOptional ? '' : text.trim();
+  const isComplete = input === undefined || input.isOptional === true || requiredText !== '';
+  const preview = action.preview !== undefined && isComplete ? action.preview : undefined;
+  const previewKey = JSON.stringify([requiredText, edits]);
+  // Nobody confirms an effect that was not shown.
+  const isBusy = task.isRunning === true || (preview !== undefined && previewed !== previewKey);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   useKeptFields(dialog, title);
 
   const close = () => dialog.current?.close();
-  const submit = (event: Event & { readonly currentTarget: HTMLFormElement }) => {
+  const fields = () => new FormData(form.current ?? undefined);
+  const noteEdit = ({ target }: Event) => {
+    if (target instanceof HTMLInputElement && target.name !== '') setEdits((before) => before + 1);
+  };
+  const submit = (event: Event) => {
     event.preventDefault();
-    if (task.isRunning) return;
-    const form = new FormData(event.currentTarget);
+    if (isBusy) return;
     task.run(async () => {
-      outcome.value = await action.run(text.trim(), form);
+      outcome.value = await action.run(text.trim(), fields());
       // The user may reject a preview, and come back to correct a field.
       if (action.submitText === undefined) forgetFields(title);
       close();
@@ -144,17 +168,27 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
   };
   // A request that was sent can't be cancelled, so the dialog stays for the answer.
   const stayWhileRunning = (event: Event) => task.isRunning && event.preventDefault();
+  const isPreviewFirst = input?.isOptional === true;
+  const shownPreview = preview && (
+    <ActionPreview
+      formKey={previewKey}
+      ask={() => preview(requiredText, fields())}
+      onShown={setPreviewed}
+      hidesRefusal={task.error !== undefined}
+    />
+  );
   return (
     <dialog
       ref={dialog}
       aria-labelledby="dialog-title"
-      aria-describedby="dialog-effect"
+      aria-describedby="dialog-effect dialog-preview"
       onClose={forget}
       onCancel={stayWhileRunning}
     >
-      <form class="stack" onSubmit={submit}>
+      <form ref={form} class="stack" onSubmit={submit} onInput={noteEdit}>
         <h2 id="dialog-title">{plain(title)}</h2>
-        <p id="dialog-effect">{effect}</p>
+        {effect && <p id="dialog-effect">{effect}</p>}
+        {isPreviewFirst && shownPreview}
         {input && (
           <label class="field">
             <span>{input.label}</span>
@@ -169,6 +203,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
           </label>
         )}
         {details}
+        {!isPreviewFirst && shownPreview}
         <Failure error={task.error} />
         {errorCode(task.error) === 'NO_ANSWER' && (
           <p>The request may have gone through. Check the page before you try again.</p>
@@ -177,7 +212,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
           <button type="button" disabled={task.isRunning} onClick={close}>
             Cancel
           </button>
-          <button type="submit" class={isHarmful ? 'danger' : 'primary'} aria-disabled={task.isRunning}>
+          <button type="submit" class={isHarmful ? 'danger' : 'primary'} aria-disabled={isBusy}>
             {submitText}
           </button>
         </div>

@@ -69,13 +69,19 @@ export class ConsoleTab implements AsyncDisposable {
   async confirm(button: string, input?: string): Promise<string> {
     await this.button(button).click();
     const { dialog } = this;
-    const said = await textOf(dialog);
     if (input !== undefined) await dialog.locator('input').first().fill(input);
+    const said = await this.previewed();
     await this.submit();
     await this.page.locator('dialog:not(:has([role=alert]))').waitFor({ state: 'detached' });
     if (await dialog.getByRole('alert').isVisible()) throw new Error(await textOf(dialog.getByRole('alert')));
     await dialog.waitFor({ state: 'detached' });
     return said;
+  }
+
+  /** The text of the open dialog, once it has the outcome of its dry run. */
+  async previewed(): Promise<string> {
+    await this.dialog.locator('[type=submit]:not([aria-disabled=true])').waitFor();
+    return textOf(this.dialog);
   }
 
   get dialog(): Locator {

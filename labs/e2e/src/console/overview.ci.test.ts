@@ -13,6 +13,8 @@ const features = [
   { name: 'cad', version: '2.0', count: 5, overdraft: 1, borrow: { longestSeconds: 7 * 86_400, countMax: 2 } },
   { name: 'view', version: '1.0', count: 2, sharedBy: ['user'] },
   { name: 'units', version: '1.0', count: 100, tokens: [{ name: 'mesh', version: '4.0', tokens: 30 }] },
+  { name: 'draft', version: '11.0', count: 2 },
+  { name: 'draft', version: '12.0', count: 1 },
   { name: 'legacy', version: '1.0', count: 2, expiresAt: new Date(Date.now() - 3 * 86_400_000).toISOString() },
 ] as const;
 const phone: BrowserContextOptions = { viewport: { width: 390, height: 844 } };
@@ -184,12 +186,77 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     );
   });
 
+  it('forecast a checkout by its version, display and product, on a phone', async () => {
+    const policy = await site.policy();
+    await site.admin({
+      verb: 'policyApply',
+      text: `${policy}  draft:\n    exclude: [{ display: kiosk }, { product: trial }]\n`,
+    });
+    const grant = await site.client('cy').checkout('draft', { version: '12.0' });
+    await using tab = await signedIn('user?name=ann', token, phone);
+    const card = tab.card('Would a checkout succeed now?');
+    const field = (name: string) => card.getByLabel(name, { exact: true });
+    await card.getByLabel('Feature to try').selectOption('draft');
+    await tab.shows(/Yes\. .* "draft" 11\.0/);
+    await tab.shows('accepts any version (11.0, 12.0)');
+    await card.getByRole('combobox', { name: 'Version' }).fill('12.0');
+    await card.getByText('No.', { exact: true }).waitFor();
+    await expect(site.client('ann').checkout('draft', { version: '12.0' })).rejects.toMatchObject({ code: 'NO_SEATS' });
+    await card.getByRole('combobox', { name: 'Version' }).fill('11.0');
+    await field('Display').fill('kiosk');
+    await tab.shows(/exclude display kiosk/);
+    await field('Display').fill('');
+    await field('Product').fill('trial');
+    await tab.shows(/exclude product trial/);
+    await field('Product').fill('');
+    await tab.button('More fields').click();
+    await field('Seats').fill('9');
+    await field('Fewest seats').fill('1');
+    await tab.shows(/Yes\. .* 2 seats of "draft"/);
+    expect(await tab.flaws()).toEqual([]);
+    await grant.checkin();
+    await site.admin({ verb: 'policyApply', text: policy });
+  });
+
+  it('show the whole check of a policy before it is applied, on a phone', async () => {
+    const grant = await site.client('cy').checkout('draft', { version: '12.0' });
+    const waiter = site.client('dee');
+    const waiting = waiter.checkout('draft', { version: '12.0', wait: 600_000 }).catch(() => {});
+    await using tab = await signedIn('policy', token, phone);
+    const editor = tab.page.getByRole('textbox', { name: 'Policy' });
+    await editor.fill(
+      'policy: 1\nfeatures:\n  draft:\n    exclude: [{ user: dee }]\n    max: [{ user: ann, count: 1.000 }]\n',
+    );
+    await tab.button('Apply the policy').click();
+    const said = await tab.previewed();
+    expect(said).toMatch(/removed cad: max group design 3/i);
+    expect(said).toMatch(/dee.*draft.*exclude user dee/s);
+    expect(said).toContain('It is read as 1.');
+    expect(await tab.flaws()).toEqual([]);
+    await waiter.close();
+    await waiting;
+    await grant.checkin();
+  });
+
+  it('preview an action again when its form changes, on a phone', async () => {
+    await using tab = await signedIn('administrators', token, phone);
+    await tab.button('Replace the secret of olga').click();
+    expect(await tab.previewed()).toContain('olga will have the role admin, without an expiry.');
+    await tab.dialog.getByLabel('viewer').check();
+    await tab.shows(/olga will have the role viewer|refused\. olga is the last administrator/);
+    await tab.button('Cancel').click();
+    await tab.button('Add an administrator').click();
+    await tab.dialog.getByLabel('Name').fill('Olga');
+    await tab.shows('The dry run was refused. olga is already an administrator.');
+    expect(await tab.flaws()).toEqual([]);
+  });
+
   it('say that a shared seat stays in use, and record only the reason that was typed', async () => {
     const grants = [await site.client('cy').checkout('view'), await site.client('cy').checkout('view')];
     const ended = Promise.race(grants.map((grant) => new Promise((resolve) => grant.on('ended', resolve))));
     await using tab = await signedIn('holders');
     await tab.button('Revoke view from cy').click();
-    expect(await textOf(tab.dialog)).toContain('No seat will be freed. 1 seat is shared');
+    expect(await tab.previewed()).toContain('No seat will be freed. 1 seat is shared');
     await tab.dialog.getByLabel('Reason').pressSequentially('left the company');
     await tab.submit();
     expect(await ended).toMatchObject({ note: 'left the company' });

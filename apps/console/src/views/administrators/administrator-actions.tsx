@@ -1,16 +1,18 @@
 import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url, foldCase } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
 import { random } from '../../page/clock.ts';
 import { connection, isHosted, isThroughCommand, type Role } from '../../page/connection.ts';
 import { usesSignIn } from '../../page/sign-in.ts';
+import { previewOf } from '../../parts/action-preview.tsx';
 import { Callout } from '../../parts/blocks.tsx';
-import { type Action, send } from '../../parts/confirmation.tsx';
+import { type Action, sending } from '../../parts/confirmation.tsx';
 import { ValidityField, validityMsIn } from '../../parts/expiry.tsx';
 import { Secret, showReceipt } from '../../parts/receipt.tsx';
 import { Message } from '../../parts/texts.tsx';
-import { type Administrator, type Roster, removalText, replacementText, signOutText } from './administrator-effects.ts';
+
+export type Administrator = VerbResult<'admins'>['administrators'][number];
 
 const secretBytes = 32;
 
@@ -29,50 +31,58 @@ export const addAdministrator: Action = {
   effect: 'Your browser generates a secret and shows it once. Only its public key is stored.',
   input: { label: 'Name' },
   details: <RoleFields present={{ role: 'viewer' }} />,
+  async preview(name, form) {
+    await assertNewName(name);
+    return previewSecret(name, form);
+  },
   async run(name, form) {
-    if (!adminNamePattern.test(name))
-      throw new LicError(
-        'INVALID_ARGUMENT',
-        'A name can contain up to 64 characters: letters, digits, and . _ - or @ between them.',
-      );
-    const { result } = await connection.admin({ verb: 'admins' });
-    const present = result.administrators.find((one) => foldCase(one.name) === foldCase(name));
-    if (present !== undefined)
-      throw new LicError(
-        'INVALID_ARGUMENT',
-        `${present.name} is already an administrator. To issue a new secret, use "Replace".`,
-      );
+    await assertNewName(name);
     return issueSecret(name, form);
   },
 };
 
-export const replaceSecret = (present: Administrator, roster: Roster): Action => ({
+async function assertNewName(name: string): Promise<void> {
+  if (!adminNamePattern.test(name))
+    throw new LicError(
+      'INVALID_ARGUMENT',
+      'A name can contain up to 64 characters: letters, digits, and . _ - or @ between them.',
+    );
+  const { result } = await connection.admin({ verb: 'admins' });
+  const present = result.administrators.find((one) => foldCase(one.name) === foldCase(name));
+  if (present !== undefined)
+    throw new LicError(
+      'INVALID_ARGUMENT',
+      `${present.name} is already an administrator. To issue a new secret, use "Replace".`,
+    );
+}
+
+export const replaceSecret = (present: Administrator): Action => ({
   buttonText: 'Replace',
   title: `Replace the secret of ${present.name}`,
   hint: 'Issue a new secret, and optionally change the role or expiry',
-  effect: plain(replacementText(present, roster)),
+  effect: 'Your browser generates a new secret and shows it once.',
   isHarmful: true,
   details: <RoleFields present={present} />,
+  preview: (_input, form) => previewSecret(present.name, form),
   run: (_input, form) => issueSecret(present.name, form),
 });
 
-export const removeAdministrator = (one: Administrator, roster: Roster): Action => ({
+export const removeAdministrator = (one: Administrator): Action => ({
   buttonText: 'Remove',
   title: `Remove the administrator ${one.name}`,
-  effect: plain(removalText(one, roster, connection.current.me.name)),
   isHarmful: true,
+  preview: () => previewOf({ verb: 'adminRemove', name: one.name }),
   async run() {
     await connection.adminBeyondSession({ verb: 'adminRemove', name: one.name });
     return `${one.name} is no longer an administrator.`;
   },
 });
 
-export const endSignIns = (name: string, roster: Roster): Action => ({
+export const endSignIns = (name: string): Action => ({
   buttonText: 'Sign out',
   title: `Sign out ${name}`,
-  effect: plain(signOutText(name, roster)),
   isHarmful: true,
-  run: () => send({ verb: 'adminSignOut', name }),
+  ...sending(() => ({ verb: 'adminSignOut', name })),
 });
 
 function RoleFields({ present }: { readonly present: Pick<Administrator, 'role' | 'until'> }) {
@@ -94,15 +104,24 @@ function RoleFields({ present }: { readonly present: Pick<Administrator, 'role' 
   );
 }
 
-/** The new secret is discarded only if the request has certainly failed: it may have replaced the only valid one. */
-async function issueSecret(name: string, form: FormData): Promise<undefined> {
+/** A new secret, and the request that makes it valid. */
+async function newSecret(name: string, form: FormData) {
   const role = adminRoles.find((one) => one === form.get('role')) ?? 'viewer';
-  const isOfThisTab = isMe(name) && !isThroughCommand() && !usesSignIn();
   const secret = encodeBase64url(random(secretBytes));
   const { publicKey: key } = await adminKeyOf(secret);
+  return { secret, request: { verb: 'adminAdd', name, key, role, forMs: validityMsIn(form) } as const };
+}
+
+async function previewSecret(name: string, form: FormData): Promise<string> {
+  return previewOf((await newSecret(name, form)).request);
+}
+
+/** The new secret is discarded only if the request has certainly failed: it may have replaced the only valid one. */
+async function issueSecret(name: string, form: FormData): Promise<undefined> {
+  const isOfThisTab = isMe(name) && !isThroughCommand() && !usesSignIn();
+  const { secret, request } = await newSecret(name, form);
   let doubt: string | undefined;
   try {
-    const request = { verb: 'adminAdd', name, key, role, forMs: validityMsIn(form) } as const;
     await connection.adminBeyondSession(request);
     if (isOfThisTab) connection.setToken(secret);
   } catch (error) {
@@ -116,7 +135,9 @@ async function issueSecret(name: string, form: FormData): Promise<undefined> {
       <>
         {doubt === undefined ? (
           <p>
-            <Message text={`${name} has the ${role} role. The secret works in this console and with ${command}.`} />
+            <Message
+              text={`${name} has the ${request.role} role. The secret works in this console and with ${command}.`}
+            />
           </p>
         ) : (
           <Callout tone="warning" isAlert>

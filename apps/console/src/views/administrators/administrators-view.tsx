@@ -7,8 +7,8 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
+import type { Administrator } from './administrator-actions.tsx';
 import { addAdministrator, endSignIns, isMe, removeAdministrator, replaceSecret } from './administrator-actions.tsx';
-import type { Administrator } from './administrator-effects.ts';
 
 const personColumns: readonly Column<{ readonly name: string; readonly role: string }>[] = [
   {
@@ -65,10 +65,7 @@ function Administrators() {
               columns={[
                 ...personColumns,
                 expiryColumn,
-                ...actionColumns((one: Administrator) => [
-                  replaceSecret(one, roster),
-                  removeAdministrator(one, roster),
-                ]),
+                ...actionColumns((one: Administrator) => [replaceSecret(one), removeAdministrator(one)]),
               ]}
               initialSort="name"
               keyOf={({ name }) => name}
@@ -85,7 +82,7 @@ function Administrators() {
             columns={[
               ...personColumns,
               { title: 'Until', cell: ({ until }) => <Moment at={until} length="local" /> },
-              ...actionColumns(({ name }: { readonly name: string }) => [endSignIns(name, current)]),
+              ...actionColumns(({ name }: { readonly name: string }) => [endSignIns(name)]),
             ]}
             initialSort="name"
             keyOf={({ subject, until }) => `${subject} ${until}`}

@@ -1,8 +1,8 @@
-import { plain } from '@lic/interfaces/internal';
-import { connection, hasRole } from '../../page/connection.ts';
-import { type Action, send } from '../../parts/confirmation.tsx';
-import { licenseTimeMs } from '../seats/pool-table.tsx';
-import { type Grant, poolOf, removalText, returnText, revocationText } from './grant-effects.ts';
+import type { GrantPage } from '@lic/protocol/internal/api';
+import { hasRole } from '../../page/connection.ts';
+import { type Action, sending } from '../../parts/confirmation.tsx';
+
+export type Grant = GrantPage['rows'][number];
 
 const reasonInput = { label: 'Reason, shown to the user (optional)', isOptional: true };
 
@@ -12,41 +12,31 @@ export function actionsOn(grant: Grant): readonly Action[] {
   return grant.state === 'active' ? [revoke(grant), remove(grant)] : [];
 }
 
-/** It searches all pools, so the effects that need it are getters, which only an open dialog reads. */
-const currentPoolOf = (grant: Grant) => poolOf(grant, connection.status.peek()?.pools ?? []);
-
-const revoke = (grant: Grant): Action => ({
+const revoke = ({ id, feature, user }: Grant): Action => ({
   buttonText: 'Revoke',
   hint: 'Revoke only this checkout',
-  title: `Revoke ${grant.feature} from ${grant.user}`,
-  get effect() {
-    return plain(revocationText(grant, currentPoolOf(grant)));
-  },
+  title: `Revoke ${feature} from ${user}`,
   isHarmful: true,
   input: reasonInput,
-  run: (reason) => send({ verb: 'revoke', grants: [grant.id], reason: reason || 'revoked by an administrator' }),
+  ...sending((reason) => ({ verb: 'revoke', grants: [id], reason: reason || 'revoked by an administrator' })),
 });
 
-const remove = (grant: Grant): Action => ({
+const remove = ({ user, host }: Grant): Action => ({
   buttonText: 'Remove',
   icon: 'remove',
   hint: 'Revoke all checkouts by this user on this host',
-  title: `Remove ${grant.user} on ${grant.host}`,
-  effect: plain(removalText(grant)),
+  title: `Remove ${user} on ${host}`,
+  effect:
+    'Use this if an application has crashed or hung. Borrows, lingering seats and queued checkouts are not affected.',
   isHarmful: true,
   input: reasonInput,
-  run(reason) {
-    const { user, host } = grant;
-    return send({ verb: 'remove', holder: { user, host }, reason: reason || 'removed by an administrator' });
-  },
+  ...sending((reason) => ({ verb: 'remove', holder: { user, host }, reason: reason || 'removed by an administrator' })),
 });
 
-const giveBack = (grant: Grant): Action => ({
+const giveBack = ({ id, feature, user }: Grant): Action => ({
   buttonText: 'Return',
-  title: `Return ${grant.feature} for ${grant.user}`,
-  get effect() {
-    return plain(returnText(grant, currentPoolOf(grant), licenseTimeMs()));
-  },
+  title: `Return ${feature} for ${user}`,
+  effect: 'Use this for a lost machine.',
   isHarmful: true,
-  run: () => send({ verb: 'return', borrow: grant.id }),
+  ...sending(() => ({ verb: 'return', borrow: id })),
 });

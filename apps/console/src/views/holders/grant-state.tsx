@@ -2,7 +2,7 @@ import { plain } from '@lic/interfaces/internal';
 import { nowMs } from '../../page/clock.ts';
 import { Badge } from '../../parts/blocks.tsx';
 import { elapsedText } from '../../text/times.ts';
-import type { Grant } from './grant-effects.ts';
+import type { Grant } from './grant-actions.ts';
 
 /** Silence and holds matter from seconds on, since a lease may be shorter than a minute. */
 const shortTimeText = (ms: number) => (ms < 120_000 ? `${Math.floor(ms / 1_000)} s` : elapsedText(ms));

@@ -6,8 +6,8 @@ import type { Column, RowOf } from '../../parts/table.tsx';
 import { Feature, Host, Moment, User } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
 import { DenialReason } from './denial-reason.tsx';
+import type { Grant } from './grant-actions.ts';
 import { actionsOn } from './grant-actions.ts';
-import type { Grant } from './grant-effects.ts';
 import { GrantState } from './grant-state.tsx';
 
 /** On the page of a user, the columns that would say the same in each row are left out. */

@@ -3,13 +3,12 @@ import { type Pool, poolKey } from '../../api/pools.ts';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { Card } from '../../parts/blocks.tsx';
-import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { type Action, ActionButton, sending } from '../../parts/confirmation.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Moment, User } from '../../parts/texts.tsx';
 import { numberText } from '../../text/numbers.ts';
-import { assignmentText, freeingText } from './named-seat-effects.ts';
 
 type SeatColumn = Column<{ readonly user: string; readonly since: string }>;
 
@@ -77,15 +76,13 @@ function Owners({ pool }: { readonly pool: Pool }) {
 const nameUser = (pool: Pool): Action => ({
   buttonText: 'Assign a seat',
   title: `Assign a seat of ${poolKey(pool)}`,
-  effect: assignmentText(pool),
   input: { label: 'User' },
-  run: (user) => send({ verb: 'name', feature: pool.feature, version: pool.version, user }),
+  ...sending((user) => ({ verb: 'name', feature: pool.feature, version: pool.version, user })),
 });
 
 const freeSeat = (pool: Pool, user: string): Action => ({
   buttonText: 'Free the seat',
   title: `Free the seat of ${user}`,
-  effect: plain(freeingText(pool, user)),
   isHarmful: true,
-  run: () => send({ verb: 'name', feature: pool.feature, version: pool.version, free: user }),
+  ...sending(() => ({ verb: 'name', feature: pool.feature, version: pool.version, free: user })),
 });

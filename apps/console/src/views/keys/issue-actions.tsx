@@ -1,7 +1,6 @@
 import { doubtAbout } from '@lic/core/internal';
 import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/internal/users';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';
 import { random } from '../../page/clock.ts';
 import { saveFile } from '../../page/save-file.ts';
@@ -11,7 +10,7 @@ import { ValidityField, validityMsIn } from '../../parts/expiry.tsx';
 import { Secret, showReceipt } from '../../parts/receipt.tsx';
 import { Message, Moment } from '../../parts/texts.tsx';
 import { countText } from '../../text/numbers.ts';
-import { type KeyOwner, Progress, withRequests } from './key-requests.tsx';
+import { askForPreview, type KeyOwner, Progress, withRequests } from './key-requests.tsx';
 import { ChosenRows, Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
 
 const fileName = 'keys.csv';
@@ -28,6 +27,7 @@ export const issueKey: Action = {
       <ServiceField />
     </>
   ),
+  preview: (name, form) => previewOne(name, termsIn(form)),
   run: (name, form) => issueOne(name, termsIn(form)),
 };
 
@@ -35,22 +35,14 @@ export const replaceKey = (owner: KeyOwner): Action => ({
   buttonText: 'Replace',
   title: `Replace the key of ${owner.name}`,
   hint: 'Replace a lost or expiring key',
-  effect: plain(
-    `${owner.name} will get a new key. The current key will stop working for new checkouts, and its queued checkouts will be denied. Existing checkouts are not affected.`,
-  ),
   details: (
     <>
       <TermFields present={owner} />
       <ServiceField present={owner} />
     </>
   ),
-  run: (_input, form) =>
-    issueOne(owner.name, {
-      ...termsIn(form),
-      isJob: form.has('job'),
-      ...(owner.isService && { isService: form.has('service') }),
-      replace: true,
-    }),
+  preview: (_input, form) => previewOne(owner.name, replacementTerms(owner, form)),
+  run: (_input, form) => issueOne(owner.name, replacementTerms(owner, form)),
 });
 
 export const issueFromList: Action = {
@@ -155,12 +147,32 @@ async function issue(keys: readonly NewKey[], terms: KeyTerms) {
   return { kept, uncertain, until, whyStopped: errorMessage(failure.error) };
 }
 
+function replacementTerms({ isService }: KeyOwner, form: FormData): KeyTerms {
+  return {
+    ...termsIn(form),
+    isJob: form.has('job'),
+    ...(isService && { isService: form.has('service') }),
+    replace: true,
+  };
+}
+
+function hasKeyError(name: string): LicError {
+  return new LicError('INVALID_ARGUMENT', `${name} already has a key. To issue a new one, use "Replace".`);
+}
+
+async function previewOne(name: string, terms: KeyTerms): Promise<string> {
+  const [key] = await prepareKeys({ ask: askForPreview, random }, [name], terms);
+  if (key === undefined) throw hasKeyError(name);
+  return key.isReplaced
+    ? `${name} will get a new key. The current key will stop working for new checkouts, and its queued checkouts will be denied. Existing checkouts are not affected.`
+    : `${name} will get a key.`;
+}
+
 async function issueOne(name: string, terms: KeyTerms): Promise<undefined> {
   if (name === '') throw new LicError('INVALID_ARGUMENT', 'Enter a user name.');
   const { kept, until, whyStopped } = await issue(await prepare([name], terms), terms);
   const [key] = kept;
-  if (key === undefined)
-    throw new LicError('INVALID_ARGUMENT', `${name} already has a key. To issue a new one, use "Replace".`);
+  if (key === undefined) throw hasKeyError(name);
   const doubt = doubtAbout(name, { of: 'user' });
   showReceipt({
     title: `Key for ${key.name}`,

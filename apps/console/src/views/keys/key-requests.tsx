@@ -17,6 +17,10 @@ const progress = signal<NameCounts | undefined>(undefined);
 /** Counts this tab's actions on keys. The list is reloaded after each. */
 export const keyActions = signal(0);
 
+/** Sends the requests of a preview, which show no progress and reload nothing. */
+export const askForPreview: AskUsers = async (request) =>
+  (await connection.admin<(typeof request)['verb']>(request)).result;
+
 /** Runs the requests of an action on `total` names. They outlive the session, which ends soon in a hidden tab. */
 export async function withRequests<Result>(total: number, work: (ask: AskUsers) => Promise<Result>): Promise<Result> {
   let done = 0;

@@ -59,7 +59,7 @@ export function KeysView() {
     <Loaded answer={answer}>
       {({ users, isRequired }) => (
         <>
-          <Requirement isRequired={isRequired} users={users} />
+          <Requirement isRequired={isRequired} />
           <Owners users={users} />
         </>
       )}

@@ -8,7 +8,7 @@ import { showReceipt } from '../../parts/receipt.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
-import { Progress, withRequests } from './key-requests.tsx';
+import { askForPreview, Progress, withRequests } from './key-requests.tsx';
 import { licenseKeyWarning } from './requirement.tsx';
 import { ChosenRows, Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
 
@@ -19,9 +19,6 @@ type Remainder = { readonly user: string; readonly feature: string } & (
   | { readonly kind: 'grant' | 'namedSeat' }
   | { readonly kind: 'borrow'; readonly until: string }
 );
-
-const consequences =
-  'Applications that use these keys will be told to stop, and their queued checkouts will be denied. Borrows, named seats and checkouts made with the license key are not affected.';
 
 const remainderColumns: readonly Column<Remainder>[] = [
   { title: 'User', cell: ({ user }) => <Name text={user} /> },
@@ -55,7 +52,8 @@ function remaindersOf({ grants = [], borrows, namedSeats }: Removal): Remainder[
 export const removeKey = (name: string): Action => ({
   buttonText: 'Remove',
   title: `Remove the key of ${name}`,
-  effect: plain(`All keys ever issued to ${name} will stop working. ${consequences}`),
+  effect: plain(`All keys ever issued to ${name} will stop working.`),
+  preview: () => previewRemoval([name]),
   isHarmful: true,
   run: () => remove([name]),
 });
@@ -101,7 +99,8 @@ export const removeLeavers: Action = {
     askToConfirm({
       buttonText: 'Remove',
       title: `Remove ${countText(names.length, 'key')}`,
-      effect: `${staffListText(list)} Missing from the list: ${numberText(names.length)} of the ${countText(people, 'person', 'people')} with a key. ${consequences}`,
+      effect: `${staffListText(list)} Missing from the list: ${numberText(names.length)} of the ${countText(people, 'person', 'people')} with a key.`,
+      preview: () => previewRemoval(names),
       isHarmful: true,
       details: (
         <>
@@ -121,6 +120,25 @@ export const removeLeavers: Action = {
     return undefined;
   },
 };
+
+async function previewRemoval(names: readonly string[]): Promise<string> {
+  const batches: Removal[] = [];
+  for await (const batch of removeUsers(askForPreview, names, { dryRun: true })) batches.push(batch);
+  const total = (noun: string, countIn: (batch: Removal) => number | undefined): string =>
+    countText(
+      batches.reduce((sum, batch) => sum + (countIn(batch) ?? 0), 0),
+      noun,
+    );
+  const keys = total('key', ({ removed }) => removed.length);
+  const ending = total('checkout', (batch) => batch.ending?.grants);
+  const queued = total('queued checkout', (batch) => batch.ending?.queued);
+  const effect = `${keys} will be removed. ${ending} will be told to stop, and ${queued} will be denied.`;
+  if (batches.flatMap(remaindersOf).length === 0) return effect;
+  const borrows = total('borrow', (batch) => batch.borrows.length);
+  const seats = total('named seat', ({ namedSeats }) => namedSeats.length);
+  const grants = total('checkout', (batch) => batch.grants?.length);
+  return `${effect} ${borrows}, ${seats} and ${grants} made with the license key will remain.`;
+}
 
 /** Removes keys. If a later batch fails, what remains of the earlier ones is still shown. */
 async function remove(names: readonly string[]): Promise<string | undefined> {

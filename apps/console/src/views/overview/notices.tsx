@@ -2,7 +2,7 @@ import type { Notice } from '@lic/protocol';
 import { isLicenseNotice, mayBeAcknowledged, noticeText } from '@lic/protocol/internal';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
-import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { type Action, ActionButton, sending } from '../../parts/confirmation.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { RenewLink, renewUrl } from '../../parts/renew-link.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
@@ -70,19 +70,19 @@ const acknowledge = (notice: Notice): Action => ({
   title: `Acknowledge ${notice.code}`,
   effect: (
     <>
-      <Message text={noticeText(notice)} /> Once acknowledged, this notice stays listed, but no longer asks anyone for
-      attention{!isHosted() && ' or triggers alerts'}, unless it changes or gets worse.
+      <Message text={noticeText(notice)} />
+      {!isHosted() && ' An acknowledged notice triggers no alerts.'}
       {connection.status.value?.degraded && ' The status stays "Degraded" until all servers are in service.'} The audit
       trail records who acknowledged it.
     </>
   ),
   input: { label: 'Note (optional)', isOptional: true },
-  run: (note) => send({ verb: 'acknowledge', notice: notice.id, ...(note !== '' && { note }) }),
+  ...sending((note) => ({ verb: 'acknowledge', notice: notice.id, ...(note !== '' && { note }) })),
 });
 
 const withdraw = ({ id, code }: Notice): Action => ({
   buttonText: 'Undo',
   title: `Undo the acknowledgement of ${code}`,
-  effect: `This notice will again ask everyone for attention${isHosted() ? '' : ' and trigger alerts'}.`,
-  run: () => send({ verb: 'acknowledge', notice: id, undo: true }),
+  effect: !isHosted() && 'Its alerts will be sent again.',
+  ...sending(() => ({ verb: 'acknowledge', notice: id, undo: true })),
 });

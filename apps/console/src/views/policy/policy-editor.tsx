@@ -11,7 +11,7 @@ import { countText } from '../../text/numbers.ts';
 import { PolicyConflict } from './policy-conflict.tsx';
 import { afterDiscard, afterEdit, afterRestore, firstLines, isTextOf } from './policy-draft.ts';
 import { PolicySyntax } from './policy-syntax.tsx';
-import { deniedText, Issues, PolicyTrial } from './policy-trial.tsx';
+import { Issues, PolicyTrial } from './policy-trial.tsx';
 
 /** The policy in force, to be edited, tried and applied. */
 export function PolicyEditor() {
@@ -93,7 +93,7 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
         ) : (
           <Failure error={trial.error} />
         )}
-        {preview && <PolicyTrial preview={preview} />}
+        {preview && <PolicyTrial preview={preview} isAlert />}
         {preview === undefined && trial.error === undefined && (
           <p class="muted">
             {activeText === null && 'There is no active policy, so only the license limits checkouts. '}
@@ -148,7 +148,8 @@ const apply = (
 ): Action => ({
   buttonText: 'Apply',
   title: 'Apply the policy',
-  effect: `This replaces the active policy${isHosted() ? '' : ' on all servers'}. ${deniedText(preview)}`,
+  effect: `This replaces the active policy${isHosted() ? '' : ' on all servers'}.`,
+  details: <PolicyTrial preview={preview} />,
   isHarmful: preview.deniedCount > 0,
   async run() {
     const message = await send({ verb: 'policyApply', ...edited });

@@ -3,7 +3,7 @@ import { Callout, type Tone } from '../../parts/blocks.tsx';
 import { Changes } from '../../parts/changes.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
-import { countText } from '../../text/numbers.ts';
+import { countText, numberText } from '../../text/numbers.ts';
 
 const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   { title: 'User and host', cell: ({ user, host }) => <Person user={user} host={host} /> },
@@ -11,9 +11,10 @@ const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   {
     title: 'Rule',
     kind: 'prose',
-    cell: ({ rule }) => (
+    cell: ({ rule, has }) => (
       <>
-        Line {rule.line}{' '}
+        Line {rule.line}
+        {has !== undefined && `, ${numberText(has)} held or queued`}{' '}
         <small class="below">
           <Name text={rule.text} />
         </small>
@@ -29,15 +30,21 @@ const groupColumns: readonly Column<PolicyPreview['groups'][number]>[] = [
 ];
 
 /** The preview of a policy, as `lic policy check` prints it. */
-export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
+export function PolicyTrial({
+  preview,
+  isAlert = false,
+}: {
+  readonly preview: PolicyPreview;
+  readonly isAlert?: boolean;
+}) {
   const { added, removed, groups, denied, remarks, warnings, reordered, directoryGroups, matching, prices } = preview;
   return (
     <>
-      <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert>
+      <Callout tone={denied.length > 0 ? 'warning' : 'good'} isAlert={isAlert}>
         {deniedText(preview)}
       </Callout>
       {warnings.length > 0 && (
-        <Issues tone="warning" title="These lines may not do what you intend." issues={warnings} />
+        <Issues tone="warning" title="These lines may not do what you intend." issues={warnings} isAlert={isAlert} />
       )}
       <Changes
         added={[...added, ...directoryGroups.added, ...matching.added, ...prices.added]}
@@ -53,6 +60,7 @@ export function PolicyTrial({ preview }: { readonly preview: PolicyPreview }) {
           tone="info"
           title="These rules have no effect, or only a partial effect, with the active licenses."
           issues={remarks}
+          isAlert={isAlert}
         />
       )}
     </>
@@ -63,13 +71,15 @@ export function Issues({
   tone,
   title,
   issues,
+  isAlert = true,
 }: {
   readonly tone: Tone;
   readonly title: string;
   readonly issues: PolicyIssues;
+  readonly isAlert?: boolean;
 }) {
   return (
-    <Callout tone={tone} isAlert>
+    <Callout tone={tone} isAlert={isAlert}>
       <b>{title}</b>
       <ul>
         {issues.map(({ line, message }) => (
@@ -83,7 +93,7 @@ export function Issues({
 }
 
 /** What a policy does to current holders and waiting users. */
-export function deniedText({ deniedCount, cautions = [] }: PolicyPreview): string {
+function deniedText({ deniedCount, cautions = [] }: PolicyPreview): string {
   const denied =
     deniedCount === 0
       ? 'No current holder or waiting user is excluded or above a limit.'

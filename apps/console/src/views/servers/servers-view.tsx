@@ -3,10 +3,9 @@ import { describeForming, describeRollback } from '@lic/protocol/internal/api';
 import { type ComponentChildren, Fragment } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { Callout } from '../../parts/blocks.tsx';
-import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
+import { type Action, ActionButton, sending } from '../../parts/confirmation.tsx';
 import { Message, Name } from '../../parts/texts.tsx';
 import { bytesText, numberText } from '../../text/numbers.ts';
-import { drainText } from './drain-effect.ts';
 import { LastContact, OutageCause } from './outage.tsx';
 import { type Server, ServerCard } from './server-card.tsx';
 import { UserSetting } from './user-setting.tsx';
@@ -38,7 +37,7 @@ export function ServersView({ status }: { readonly status: StatusEvent }) {
             )}
             {quorum && hasRole('operator') && (
               <div class="row">
-                <ActionButton action={server.drained ? undrain(server) : drain(server, servers)} />
+                <ActionButton action={server.drained ? undrain(server) : drain(server)} />
                 {server.state === 'standby' && !server.drained && <ActionButton action={transferTo(server)} />}
               </div>
             )}
@@ -86,23 +85,20 @@ function Facts({ server }: { readonly server: Server }) {
   );
 }
 
-const drain = (server: Server, servers: readonly Server[]): Action => ({
+const drain = ({ name }: Server): Action => ({
   buttonText: 'Drain',
-  title: `Drain ${server.name}`,
-  effect: drainText(server, servers),
-  run: () => send({ verb: 'drain', server: server.name }),
+  title: `Drain ${name}`,
+  ...sending(() => ({ verb: 'drain', server: name })),
 });
 
 const undrain = ({ name }: Server): Action => ({
   buttonText: 'Undrain',
   title: `Undrain ${name}`,
-  effect: `${name} will be able to become the leader again. It may take over soon, if it outranks the leader or the leader is drained.`,
-  run: () => send({ verb: 'undrain', server: name }),
+  ...sending(() => ({ verb: 'undrain', server: name })),
 });
 
 const transferTo = ({ name }: Server): Action => ({
   buttonText: 'Transfer control',
   title: `Transfer control to ${name}`,
-  effect: `Clients will switch to ${name} and keep their seats. Failback is suspended until the next unplanned leader change.`,
-  run: () => send({ verb: 'transfer', to: name }),
+  ...sending(() => ({ verb: 'transfer', to: name })),
 });

@@ -1,6 +1,7 @@
 import { pluralForm } from '@lic/interfaces/internal';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
+import { connection } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useFeatureNames } from '../../page/use-feature-names.ts';
@@ -9,22 +10,30 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { Picker } from '../../parts/picker.tsx';
 import { Message, Name } from '../../parts/texts.tsx';
 import { DenialReason } from '../holders/denial-reason.tsx';
+import {
+  type FieldLook,
+  type TrialRequest,
+  type TypedFields,
+  trialFields,
+  trialProblem,
+  trialRequest,
+} from './trial-request.ts';
 
 /** Stands for the host of a user who has never been seen on one. */
 const unknownHost = 'unknown-host';
 
 /** Asks the server in control what `lic explain` asks: it decides a checkout, and takes no seat. */
 export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly hosts: readonly string[] }) {
-  const id = useId();
   const { try: feature = '' } = route.value.parameters;
-  const [typed, setTyped] = useState<{ host?: string; address?: string; project?: string; count?: string }>({});
-  const { host = hosts[0] ?? '', address = '', project = '', count = '1' } = typed;
-  const isAddressValid = address.trim() === '' || isIpAddress(address.trim());
-  const input = (name: keyof typeof typed, value: string) => ({
-    value,
-    onInput: ({ currentTarget }: { readonly currentTarget: HTMLInputElement }) =>
-      setTyped({ ...typed, [name]: currentTarget.value }),
-  });
+  const [typed, setTyped] = useState<TypedFields>({});
+  const [showsAll, setShowsAll] = useState(false);
+  const values: Readonly<Record<string, string | undefined>> = { host: hosts[0], ...typed };
+  const request = trialRequest(user, feature, values);
+  const problem = trialProblem(request);
+  const versions = (connection.status.value?.pools ?? []).flatMap((pool) =>
+    pool.feature === feature ? pool.version : [],
+  );
+  const suggestions: Readonly<Record<string, readonly string[]>> = { host: hosts, version: versions };
   return (
     <Card title="Would a checkout succeed now?">
       <div class="fields trial-fields">
@@ -38,67 +47,76 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
             onChoose={(chosen) => setParameters({ try: chosen })}
           />
         </div>
-        <label class="field">
-          <span>On host</span>
-          <input type="text" list={id} maxLength={128} placeholder="unknown" {...input('host', host)} />
-          <datalist id={id}>
-            {hosts.map((one) => (
-              <option key={one} value={one} />
-            ))}
-          </datalist>
-        </label>
-        <label class="field">
-          <span>From address</span>
-          <input type="text" maxLength={128} placeholder="last seen" {...input('address', address)} />
-        </label>
-        <label class="field">
-          <span>Project</span>
-          <input type="text" maxLength={128} placeholder="none" {...input('project', project)} />
-        </label>
-        <label class="field">
-          <span>Seats</span>
-          <input type="number" min={1} {...input('count', count)} />
-        </label>
+        {Object.entries(trialFields)
+          .filter(([name, { isRare }]) => showsAll || !isRare || Boolean(values[name]))
+          .map(([name, look]) => (
+            <Field
+              key={name}
+              look={look}
+              value={values[name] ?? ''}
+              suggestions={suggestions[name]}
+              onType={(value) => setTyped({ ...typed, [name]: value })}
+            />
+          ))}
+        <button type="button" class="quiet" onClick={() => setShowsAll(!showsAll)}>
+          {showsAll ? 'Fewer fields' : 'More fields'}
+        </button>
       </div>
       <div class="stack" aria-live="polite">
-        {!isAddressValid && <Callout tone="info">Enter an IPv4 or IPv6 address, for example 10.1.2.3.</Callout>}
-        {feature !== '' && isAddressValid && (
-          <Forecast
-            {...{ user, feature }}
-            host={host.trim() || undefined}
-            address={address.trim() || undefined}
-            project={project.trim() || undefined}
-            count={Math.max(1, Math.floor(Number(count)))}
-          />
+        {problem !== undefined && <Callout tone="info">{problem}</Callout>}
+        {feature !== '' && problem === undefined && <Forecast {...request} />}
+        {versions.length > 1 && request.version === undefined && (
+          <p class="muted">
+            <Name text={`This checkout accepts any version (${versions.join(', ')}).`} /> Enter the version that the
+            application requests.
+          </p>
         )}
       </div>
     </Card>
   );
 }
 
-function isIpAddress(text: string): boolean {
-  return /^\d+(\.\d+){3}$/.test(text) ? URL.canParse(`http://${text}`) : URL.canParse(`http://[${text}]`);
+interface FieldProps {
+  readonly look: FieldLook;
+  readonly value: string;
+  readonly suggestions: readonly string[] | undefined;
+  readonly onType: (value: string) => void;
 }
 
-interface Supposed {
-  readonly user: string;
-  readonly host: string | undefined;
-  readonly address: string | undefined;
-  readonly feature: string;
-  readonly project: string | undefined;
-  readonly count: number;
+function Field({ look: { label, placeholder, isNumber }, value, suggestions, onType }: FieldProps) {
+  const id = useId();
+  return (
+    <label class={isNumber ? 'field narrow' : 'field'}>
+      <span>{label}</span>
+      <input
+        {...(isNumber ? { type: 'number', min: 1 } : { type: 'text', list: suggestions && id, maxLength: 128 })}
+        value={value}
+        placeholder={placeholder}
+        onInput={(event) => onType(event.currentTarget.value)}
+      />
+      {suggestions && (
+        <datalist id={id}>
+          {suggestions.map((one) => (
+            <option key={one} value={one} />
+          ))}
+        </datalist>
+      )}
+    </label>
+  );
 }
 
 /** The verb `explain` needs a host. Without one, `policyExplain` says where the user was seen, or whether it matters. */
-async function askForecast(endpoint: Endpoint, { host, count, ...asker }: Supposed, signal: AbortSignal) {
+async function askForecast(endpoint: Endpoint, request: TrialRequest, signal: AbortSignal) {
+  const { host, user, feature, address, display, product, project, via } = request;
+  const asker = { user, feature, address, display, product, project, via };
   const located = host === undefined ? await endpoint.admin({ verb: 'policyExplain', ...asker }, signal) : undefined;
   const assumedHost = host ?? located?.result.seen?.host ?? unknownHost;
-  const { message, result } = await endpoint.admin({ verb: 'explain', ...asker, host: assumedHost, count }, signal);
+  const { message, result } = await endpoint.admin({ verb: 'explain', ...request, host: assumedHost }, signal);
   const onHost = located?.result.dependsOn?.filter(({ property }) => property === 'host') ?? [];
   return { message, result, dependsOn: [...onHost, ...(result.dependsOn ?? [])] };
 }
 
-function Forecast(supposed: Supposed) {
+function Forecast(supposed: TrialRequest) {
   const answer = useAnswer(JSON.stringify(supposed), (endpoint, signal) => askForecast(endpoint, supposed, signal));
   return (
     <Loaded answer={answer}>
