@@ -24,11 +24,12 @@ it.each([',', ';', '\t', ',;\t'])('no cell is a formula if the file is split at 
   fc.assert(fc.property<[CsvCell[][]]>(table, hasNoFormula), { ...runs, examples });
 });
 
-it('every text is read back, with its hidden characters escaped', () => {
+it('every name is read back, with its hidden characters escaped', () => {
+  const names = fc.array(fc.array(fc.record({ verbatim: text }), { minLength: 2, maxLength: 4 }), { maxLength: 3 });
   fc.assert(
-    fc.property(table, (rows) => {
+    fc.property(names, (rows) => {
       const { data } = Papa.parse<string[]>(spreadsheetOf(rows), { delimiter: ',', skipEmptyLines: true });
-      const texts = rows.map((row) => row.map((cell) => plain(typeof cell === 'string' ? cell : cell.verbatim)));
+      const texts = rows.map((row) => row.map((cell) => plain(cell.verbatim)));
       expect(data.map((row) => row.map(withoutTextMarks))).toEqual(texts);
     }),
     runs,
@@ -42,6 +43,13 @@ it.each<[CsvCell, string]>([
   ['12.0', '12.0'],
   [{ verbatim: '007' }, "'007"],
   [{ verbatim: 'ann' }, 'ann'],
+  [{ verbatim: '3M' }, '3M'],
+  [{ verbatim: '7-Eleven' }, '7-Eleven'],
+  [{ verbatim: '.NET' }, '.NET'],
+  [{ verbatim: '1e5' }, "'1e5"],
+  [{ verbatim: '1-Mar' }, "'1-Mar"],
+  [{ verbatim: '3 PM' }, "'3 PM"],
+  ["'3M", "'3M"],
   [-1.5, '-1.5'],
   [false, 'false'],
   [null, ''],

@@ -22,9 +22,11 @@ const formula = `[ "']*[=+\\-@＝＋－＠]`;
 const beforeFormula = new RegExp(`(?<=^|;)(?=${formula})`, 'g');
 const formulaMark = new RegExp(`(?<=^|;)'(?=${formula})`, 'g');
 
+const month = '(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*';
+/** Digits with separators, and with the letters of an exponent, a date or a time. */
+const numeric = `\\.?\\d(?:[\\d .,:/%+-]|[et](?=[\\d+-])|(?:${month}|[ap]m?)(?![a-z]))*`;
 /** What a spreadsheet turns into a number, a date or a truth value, after any apostrophes. */
-const convertible =
-  /^'*(?:[\d.][\w .,:/%+-]*|true|false|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*[ ./-]?\d+)$/i;
+const convertible = new RegExp(`^'*(?:${numeric}|true|false|${month}[ ./-]?\\d+)$`, 'i');
 
 /** Readers that guess the separator need quotes around the other separators too. */
 const quoting: Papa.UnparseConfig = { quotes: (cell: unknown) => /[;|]/.test(String(cell)) };
@@ -46,14 +48,15 @@ export function withoutTextMarks(cell: string): string {
 }
 
 function withTextMarks(value: CsvCell): CsvValue {
-  if (typeof value === 'string') return marked(plain(value));
+  if (typeof value === 'string') return withFormulaMarks(value);
   if (typeof value !== 'object' || value === null) return value;
-  return convertible.test(value.verbatim) ? `'${value.verbatim}` : marked(plain(value.verbatim));
+  const text = withFormulaMarks(value.verbatim);
+  // A name that looks marked gets a mark too, so that it is read back unchanged.
+  return convertible.test(text) || hasConversionMark(text) ? `'${text}` : text;
 }
 
-/** A text that looks marked gets a mark too, so that it is read back unchanged. */
-function marked(text: string): string {
-  return (hasConversionMark(text) ? `'${text}` : text).replace(beforeFormula, "'");
+function withFormulaMarks(text: string): string {
+  return plain(text).replace(beforeFormula, "'");
 }
 
 /** Other programs put an apostrophe before any digit. */
