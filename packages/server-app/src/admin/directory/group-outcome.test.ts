@@ -44,6 +44,7 @@ it.each([
     'incomplete',
     'a b! c!',
   ],
+  ['does not if that would exclude everybody', 'c!', '', { mayHideUsers: true, isConfirmed: true }, 'incomplete', 'c!'],
   ['ends it when all entries can be read', 'a b! c!', 'a b', {}, 'current', 'a b'],
   [
     'lets users leave if the unreadable ones are known',

@@ -39,7 +39,8 @@ export function* activeMembers(group: DirectoryGroupView | undefined): Generator
 /**
  * Compares two lists in steps. A name that no client could report, such as one that is too long, is left out.
  *
- * @param isConfirmed Drops the users whom an earlier update has `kept`.
+ * @param isConfirmed Drops the users whom an earlier update has `kept`, unless no member would be known, which
+ * would exclude everybody.
  */
 export function* compareMembers(
   directory: string,
@@ -68,7 +69,7 @@ export function* compareMembers(
     if (isActive(old)) before++;
     if (isActive(old) && !isActive(members.get(key))) left++;
     if (members.has(key)) continue;
-    const isKept = unreadable?.mayHideUsers === true && (isActive(old) || !isConfirmed);
+    const isKept = unreadable?.mayHideUsers === true && (isActive(old) || !isConfirmed || members.size === 0);
     (isKept ? kept : remove).push(old.user);
     if (isKept && isActive(old)) set.push({ ...old, isDisabled: true });
   }
