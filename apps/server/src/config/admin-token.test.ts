@@ -6,15 +6,15 @@ import { serverDirectory } from '../testing/server-directory.ts';
 import { adminTokenPath } from './admin-token.ts';
 import { readServerConfig } from './server-config.ts';
 
-it('a server and its check refuse a token of fewer than 16 characters', { tags: 'slow' }, async () => {
+it('a server starts with a token of fewer than 16 characters, but refuses it', { tags: 'slow' }, async () => {
   await using directory = (await serverDirectory()).directory;
   const config = await readServerConfig(directory.at('lic.json'));
   await mkdir(config.data, { mode: 0o700 });
-  const advice = expect.stringContaining('at least 16 characters. Delete the file');
+  const advice = expect.stringContaining('fewer than 16 characters. Delete the file');
 
   await writeFile(adminTokenPath(config.data), `${'x'.repeat(15)}\n`);
-  await expect(LiveSettings.read(config)).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: advice });
-  expect(await checkServer(config)).toContainEqual(expect.objectContaining({ code: 'CONFIG_INVALID', text: advice }));
+  expect((await LiveSettings.read(config)).adminToken).toMatch(/^[\w-]{43}$/);
+  expect(await checkServer(config)).toContainEqual({ level: 'warning', key: 'data', text: advice });
 
   await writeFile(adminTokenPath(config.data), `${'x'.repeat(16)}\n`);
   expect((await LiveSettings.read(config)).adminToken).toBe('x'.repeat(16));

@@ -6,7 +6,6 @@ import { makeDirectory } from '../files/make-directory.ts';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
 import { canChangeMode, restrictToOwner } from '../files/restrict-to-owner.ts';
-import { unusableConfig } from '../system/usage-error.ts';
 
 const tokenBytes = 32;
 /** A token has all permissions, and an attacker can guess without waiting for the delayed refusals. */
@@ -15,14 +14,17 @@ const tokenCharsMin = 16;
 /** The path of the server's admin token. */
 export const adminTokenPath = (dataDirectory: string): string => join(dataDirectory, 'admin.token');
 
-/** Throws `CONFIG_INVALID` if somebody has written a guessable token. A file that can't be read is not judged. */
-export async function checkAdminToken(dataDirectory: string): Promise<void> {
+/** Why a server refuses the token in its file. Undefined if it does not, or if the file can't be read. */
+export async function whyTokenIsRefused(dataDirectory: string): Promise<string | undefined> {
   const path = adminTokenPath(dataDirectory);
   const token = (await readOwnFile(path).catch(() => '')).trim();
-  if (token === '' || token.length >= tokenCharsMin) return;
-  throw unusableConfig(
-    `${path}: expected at least ${tokenCharsMin} characters. Delete the file, and the server generates a token.`,
-  );
+  if (token === '' || token.length >= tokenCharsMin) return undefined;
+  return `The token in ${path} is refused, because it has fewer than ${tokenCharsMin} characters. Delete the file and restart the server, which then generates a token.`;
+}
+
+/** A token that nobody can guess. */
+export function randomToken(): string {
+  return Buffer.from(runtime.random(tokenBytes)).toString('base64url');
 }
 
 /**
@@ -42,7 +44,7 @@ export async function loadOrMakeAdminToken(dataDirectory: string): Promise<strin
   }
   await makeDirectory(dataDirectory);
   if (canChangeMode(await stat(dataDirectory))) await chmod(dataDirectory, 0o700);
-  const token = Buffer.from(runtime.random(tokenBytes)).toString('base64url');
+  const token = randomToken();
   await replaceFile(path, `${token}\n`, 'private');
   return token;
 }

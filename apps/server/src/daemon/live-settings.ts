@@ -7,7 +7,7 @@ import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { hasHostAndPort, hostIn } from '../config/address.ts';
-import { checkAdminToken, loadOrMakeAdminToken } from '../config/admin-token.ts';
+import { loadOrMakeAdminToken, randomToken, whyTokenIsRefused } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
 import { wantedSettingsOf } from '../config/ledger-settings.ts';
 import { readTlsFiles } from '../config/read-credentials.ts';
@@ -94,9 +94,10 @@ async function readFiles(config: ServerConfig) {
   };
 }
 
+/** A guessable token must not keep the server from granting seats, so one that nobody knows takes its place. */
 async function readAdminToken({ data }: ServerConfig): Promise<string> {
-  await checkAdminToken(data);
-  return asConfigError('data', data, 'a writable directory', loadOrMakeAdminToken(data));
+  const token = await asConfigError('data', data, 'a writable directory', loadOrMakeAdminToken(data));
+  return (await whyTokenIsRefused(data)) === undefined ? token : randomToken();
 }
 
 /** Whether the server keeps a self-signed certificate in its data directory. */

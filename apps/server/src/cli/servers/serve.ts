@@ -4,6 +4,7 @@ import { consoleFiles } from '@lic/console';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { SharedWork } from '@lic/server-app';
+import { whyTokenIsRefused } from '../../config/admin-token.ts';
 import { asConfigError } from '../../config/as-config-error.ts';
 import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
@@ -77,6 +78,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     lock ??= await lockData(config);
     if (await takeFirstStart(config.data, runtime.now())) isNew = true;
     const live = await LiveSettings.read(config);
+    await warnOfRefusedToken(config, logger);
     rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
     const server = await composeServer(config, {
       isNew,
@@ -181,6 +183,11 @@ const rereadKeys: ReadonlySet<keyof ServerConfig> = new Set([
   'allowShortLeases',
 ]);
 
+async function warnOfRefusedToken({ data }: ServerConfig, logger: LevelledLogger): Promise<void> {
+  const problem = await whyTokenIsRefused(data);
+  if (problem !== undefined) logger.warn(problem);
+}
+
 /** Never rejects: an invalid configuration changes nothing. */
 async function reload(path: string, { config, live, logger }: Running): Promise<RereadOutcome> {
   try {
@@ -188,6 +195,7 @@ async function reload(path: string, { config, live, logger }: Running): Promise<
     await live.reload(next);
     logger.setLevel(next.logLevel);
     await keepConfigPrivate(path, next, logger);
+    await warnOfRefusedToken(next, logger);
     const others = (Object.keys({ ...config, ...next }) as (keyof ServerConfig)[]).filter(
       (key) => !rereadKeys.has(key) && !isDeepStrictEqual(config[key], next[key]),
     );

@@ -5,7 +5,7 @@ import { featureGraceEndMs, needsSharedLog } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { checkAdminToken } from '../../config/admin-token.ts';
+import { whyTokenIsRefused } from '../../config/admin-token.ts';
 import { hasSharedLog } from '../../config/consensus-config.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
@@ -55,7 +55,8 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   const identity = await attempt('identity', readIdentity(config.identity));
   if (identity !== undefined) await check('identity', checkIdentity(identity, license));
   await check('data', checkData(config));
-  await attempt('data', checkAdminToken(config.data));
+  const tokenProblem = await whyTokenIsRefused(config.data);
+  if (tokenProblem !== undefined) findings.push(warning('data', tokenProblem));
   const log = await attempt('consensus', logOptions(config));
   if (log !== undefined) findings.push(...(await checkDataVersion(config)));
   await attempt('alerts', readAlerts(config.alerts));
