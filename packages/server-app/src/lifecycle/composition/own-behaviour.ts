@@ -11,6 +11,8 @@ const repeatAfterRounds = 2.5;
  * quiet weeks for one (guarantee T2 No leaps). These commands add nothing to the usage record.
  */
 const logIdleMsMax = 300_000;
+/** A new leader signs overdue usage records after this time, so that returning clients come first, ms. */
+const signingWaitMsMin = 60_000;
 
 /** The defaults: the behaviour of a customer's own server. */
 export const ownBehaviour = {
@@ -38,7 +40,10 @@ export const ownBehaviour = {
     returnMsMin: () => 0,
     leaseChecks: { atStart: (leases) => leases.start() },
   }),
-  signing: () => ({ waitMs: (longestMs) => longestMs }),
+  // If each start began a new period, a server that runs only briefly would never sign, and its record would look forged.
+  signing: (clock) => ({
+    waitMs: (longestMs, dueAtMs) => Math.min(longestMs, Math.max(dueAtMs - clock.stampMs(), signingWaitMsMin)),
+  }),
   chooseTasks: (tasks) => tasks.all(),
 
   onChange: () => {},

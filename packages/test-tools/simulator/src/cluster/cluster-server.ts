@@ -31,7 +31,7 @@ export interface ClusterServerParts {
   /** The size of the log's files. Default: a few KiB, so that a run goes through many. */
   readonly segmentBytes?: number | undefined;
   /** The time after which usage records are signed. Default: a second, so that a run has many signatures. */
-  readonly signAfterMs?: number;
+  readonly signAfterMs?: number | undefined;
   /** Default: servers need no CPU time. */
   readonly costs?: ServerCosts;
   /** Wraps a server's consensus, for example in a check. Default: nothing. */

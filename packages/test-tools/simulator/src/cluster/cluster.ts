@@ -45,6 +45,7 @@ export interface ClusterOptions
   readonly latency?: Latency;
   readonly raft?: RaftOptions;
   readonly segmentBytes?: ClusterServerParts['segmentBytes'];
+  readonly signAfterMs?: ClusterServerParts['signAfterMs'];
   /** Default: servers need no CPU time. */
   readonly costs?: ClusterServerParts['costs'];
   /** Wraps a server's consensus. */
@@ -87,6 +88,7 @@ export class Cluster {
       world,
       network,
       timing: options.timing ?? lan,
+      signAfterMs: options.signAfterMs,
       settings: { ...settingsDefault, ...options.settings },
       isNew: options.isNew ?? true,
       raft: options.raft ?? {},

@@ -57,6 +57,16 @@ describe('the usage record of a triad', () => {
     expect(verdict).toMatchObject({ broken: null, signed: { record: count - 1 } });
   });
 
+  it('is signed although no server runs for a whole period between signatures', { tags: 'slow' }, async () => {
+    const cluster = await Cluster.start({ servers: 1, signAfterMs: 120_000 });
+    const server = cluster.server(1);
+    await cluster.run(70_000);
+    server.kill();
+    await cluster.startAll();
+    await cluster.run(70_000);
+    expect((await verdictOn(await recordOf(server))).signed).not.toBeNull();
+  });
+
   it('is fetched from the others by a server whose disk was emptied, the same files byte for byte', {
     tags: 'slow',
   }, async () => {
