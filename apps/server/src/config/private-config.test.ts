@@ -3,6 +3,7 @@ import {
   chmod,
   chown,
   copyFile,
+  link,
   mkdir,
   readFile,
   rm,
@@ -58,7 +59,8 @@ async function installPackage(): Promise<void> {
   const data = site.folder.at('var');
   await mkdir(data);
   for (const path of [data, site.at(2), site.at(2, 'identity.key')]) await chown(path, serviceId, serviceId);
-  fakeServiceManager({ isPackaged: true, standardService: () => ({ name: 'lic', data }) });
+  const standardService = (path: string) => (path.endsWith('/config.yaml') ? { name: 'lic', data } : undefined);
+  fakeServiceManager({ isPackaged: true, standardService });
 }
 
 /** A configuration with a webhook as the previous release has left it, or as an editor has created it. */
@@ -144,6 +146,33 @@ describe.skipIf(process.geteuid?.() !== 0)(
       expect(await accessOf(config)).toBe('0:0 644');
     });
 
+    it("changes no foreign file of which the service's account has made a hard link", async () => {
+      await openToAll();
+      await installPackage();
+      const foreign = site.folder.at('passwd');
+      await writeFile(foreign, 'root');
+      await chmod(foreign, 0o644);
+      await link(foreign, `${config}.old`);
+      expect(await lic('site', 'protect', '-c', config)).toMatchObject({ code: 1 });
+      expect(await accessOf(foreign)).toBe('0:0 644');
+    });
+
+    it("stays readable for a server that the package's service does not run", async () => {
+      await openToAll();
+      await installPackage();
+      await chown(site.at(2, 'identity.key'), userId, userId);
+      await lic('site', 'protect', '-c', config);
+      expect(await accessOf(config)).toBe(`${userId}:${userId} 600`);
+      expect(await lic('site', 'protect', '-c', config)).toMatchObject({ code: 0 });
+    });
+
+    it('is not taken from its owner by a server that runs as root', async () => {
+      await openToAll();
+      await chown(config, userId, userId);
+      await keepConfigPrivate(config, await site.config(2), silentLogger);
+      expect(await accessOf(config)).toBe(`${userId}:0 640`);
+    });
+
     it('is closed by its server if it has a webhook, or else the log says how', async () => {
       await openToAll();
       const warn = vi.fn();
@@ -179,6 +208,11 @@ describe.skipIf(process.geteuid?.() !== 0)(
       expect(stderr.match(/lic site protect/g)).toHaveLength(1);
     });
 
+    it('is reported if an older file has replaced it', async () => {
+      await utimes(config, 1, 1);
+      expect((await found()).stderr).toContain('lic site protect');
+    });
+
     it("counts as none while it is the packages' sample, but not once that was edited", async () => {
       await writeFile(config, '#vendorKey: vendor.pub\nidentity: identity.key\n');
       await lic('site', 'protect', '-c', config);
@@ -191,6 +225,12 @@ describe.skipIf(process.geteuid?.() !== 0)(
       await writeFile(config, JSON.stringify({ identity: await readFile(site.at(2, 'identity.key'), 'utf8') }));
       expect((await lic('site', 'protect', '-c', config)).code).toBe(1);
       expect(await readFile(copy, 'utf8')).not.toContain('PRIVATE');
+    });
+
+    it('gets no public copy with a webhook that is indented under another key', async () => {
+      await appendFile(config, `site:\n  ${webhook}`);
+      expect((await lic('site', 'protect', '-c', config)).code).toBe(1);
+      expect(await readFile(copy, 'utf8')).not.toContain('sesame');
     });
 
     it('lists its site for other accounts, and names a directory that they and no server can read', async () => {

@@ -26,11 +26,17 @@ export async function readableConfig(config: string): Promise<string> {
   return (await isClosed(config)) ? publicCopyPath(config) : config;
 }
 
-/** `outdated`: the configuration has changed after its public copy was written. */
+/** Node rounds the time that it gives to a file. */
+const roundingMs = 2;
+
+/**
+ * `outdated`: the configuration has changed after its public copy was written. The copy gets the configuration's time,
+ * so this also detects an older file that has taken its place.
+ */
 export async function publicCopyState(config: string): Promise<'missing' | 'outdated' | 'current'> {
   try {
     const copy = await stat(publicCopyPath(config));
-    return copy.mtimeMs < (await stat(config)).mtimeMs ? 'outdated' : 'current';
+    return Math.abs(copy.mtimeMs - (await stat(config)).mtimeMs) > roundingMs ? 'outdated' : 'current';
   } catch {
     return 'missing';
   }

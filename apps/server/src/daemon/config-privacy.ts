@@ -24,7 +24,7 @@ export async function keepConfigPrivate(path: string, config: ServerConfig, logg
     const hasSecret = config.alerts.webhooks.some(({ url }) => url !== undefined);
     const needsCopy = isReachable && (!isOpen || hasSecret);
     if (needsCopy || (await publicCopyState(path)) !== 'missing') await writePublicCopy(path, text);
-    if (isReachable && hasSecret) await restrictConfig(path, text);
+    if (isReachable && hasSecret) await restrictConfig(path);
   } catch (error) {
     // A container's configuration is often mounted read-only, and has no other users.
     if (errorCode(error) === 'EROFS' && (await publicCopyState(path)) === 'missing') return;

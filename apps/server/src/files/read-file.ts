@@ -53,6 +53,12 @@ export async function readText(path: string, kind: FileKind): Promise<string> {
   return decodeText(await readBytes(path, kind), subjectOf(path, kind));
 }
 
+/** Like {@link readText}, for a file that has just been opened at `path`. */
+export async function readOpenText(file: FileHandle, path: string, kind: FileKind): Promise<string> {
+  await checkReadable(file, path, kind);
+  return decodeText(await readUpTo(file, path, kind), subjectOf(path, kind));
+}
+
 /** Like {@link readText}, for formats that define no encoding: it also detects Windows-1252. */
 export async function readAnyText(path: string, kind: FileKind): Promise<DecodedText> {
   return decodeAnyText(await readBytes(path, kind), subjectOf(path, kind));

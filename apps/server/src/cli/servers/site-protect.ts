@@ -1,10 +1,11 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
-import { restrictConfig, writeConfig, writePublicCopy } from '../../config/private-config.ts';
+import { restrictConfig, withUnlinkedFile, writeConfig, writePublicCopy } from '../../config/private-config.ts';
+import { isClosed } from '../../config/public-copy.ts';
 import { membersIn, siteFiles } from '../../config/site-members.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
+import { readOpenText, readText } from '../../files/read-file.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { asOwner } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -45,15 +46,22 @@ export async function siteProtect(options: SiteProtectOptions): Promise<number> 
 async function protect(path: string, first: string): Promise<boolean> {
   if (path !== first && (await lstat(dirname(path))).isSymbolicLink())
     throw usageError('its directory is a link. Pass the real path with -c.');
-  const text = await asOwner(path, () => readText(path, fileKinds.configuration));
+  const text = await readConfig(path);
   if (process.platform === 'win32') {
     await writeConfig(path, text);
     return true;
   }
   // The copy comes first, so that no command ever misses both files.
-  const changes = [await asOwner(path, () => writePublicCopy(path, text)), await restrictConfig(path, text)];
-  for (const former of await formerConfigs(path)) changes.push(await restrictConfig(former, text));
+  const changes = [await asOwner(path, () => writePublicCopy(path, text)), await restrictConfig(path)];
+  for (const former of await formerConfigs(path)) changes.push(await restrictConfig(former, path));
   return changes.includes(true);
+}
+
+/** Root follows a link only as the owner of the directory, who may be unable to read the configuration itself. */
+async function readConfig(path: string): Promise<string> {
+  if (await asOwner(path, () => isClosed(path)))
+    return withUnlinkedFile(path, (file) => readOpenText(file, path, fileKinds.configuration));
+  return asOwner(path, () => readText(path, fileKinds.configuration));
 }
 
 /** The copies that lic, a package manager or an editor has left beside a configuration. */
