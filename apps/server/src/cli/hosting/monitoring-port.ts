@@ -4,7 +4,7 @@ import { writeFamilies } from '@lic/metrics';
 import { certificateExpiry } from '@lic/metrics/internal';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
-import { isLoopback } from '@lic/runtime/internal/addresses';
+import { metricsRefusal } from '@lic/runtime/internal/addresses';
 
 interface MonitoringOptions {
   /** The addresses that may read the metrics. */
@@ -38,20 +38,14 @@ async function answerTo(exchange: HttpExchange, hosting: Hosting, options: Monit
     const health = await hosting.health();
     return json(health.ok ? 200 : 503, health);
   }
-  if (!mayReadMetrics(exchange, options))
-    return refusal(403, 'FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
+  const refused = metricsRefusal(exchange, options.metricsReaders);
+  if (refused !== undefined) return refusal(403, 'FORBIDDEN', refused);
   const expiry = certificateExpiry(
     'lic_hosting_certificate_expiry_timestamp_seconds',
     options.certificateExpiresAtMs?.(),
   );
   const parts = [await hosting.metrics(), await inSlices(runtime, writeFamilies([expiry], undefined))];
   return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', text: parts.join('') };
-}
-
-/** A loopback address that a proxy has named is on the proxy's machine, which may be another one. */
-function mayReadMetrics({ address, isConfidential }: HttpExchange, { metricsReaders }: MonitoringOptions): boolean {
-  const isForwarded = isConfidential !== undefined;
-  return metricsReaders?.has(address) ?? (!isForwarded && isLoopback(address));
 }
 
 function json(status: number, value: object): Answer {

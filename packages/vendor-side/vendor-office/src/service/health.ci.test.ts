@@ -61,6 +61,13 @@ it('an unreachable store fails the check, and the metrics say so', async () => {
   expect((await served.ask('/metrics')).body).toContain('lic_office_problems{kind="store"} 1');
 });
 
+it('hides the metrics from a page that has pointed its host name at loopback', async () => {
+  await using served = await httpOffice();
+  await served.start();
+  const statusAt = async (host: string) => (await served.ask('/metrics', undefined, { host }, '127.0.0.1')).status;
+  expect([await statusAt('rebound.example:8080'), await statusAt('localhost:8080')]).toEqual([403, 200]);
+});
+
 it('a flood of checks causes one signature and one write', async () => {
   await using served = await httpOffice();
   const sign = vi.fn(workingSigner.sign);

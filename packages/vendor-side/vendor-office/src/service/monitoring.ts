@@ -1,8 +1,8 @@
-import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
+import { LicError, type Runtime } from '@lic/interfaces';
 import { type Family, single, writeFamilies } from '@lic/metrics';
 import { certificateExpiry } from '@lic/metrics/internal';
 import { inSlices } from '@lic/overload';
-import { isLoopback } from '@lic/runtime/internal/addresses';
+import { metricsRefusal } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { canRefresh } from '../lifecycle/health.ts';
 import { type Problem, problemTexts } from '../lifecycle/problems.ts';
@@ -87,17 +87,13 @@ export function metricsRoute(
   activations: Activations,
   readers?: { has(address: string): boolean },
 ): Route {
-  const mayRead = ({ address, isConfidential }: HttpExchange): boolean => {
-    const isForwarded = isConfidential !== undefined;
-    return readers?.has(address) ?? (!isForwarded && isLoopback(address));
-  };
   return {
     method: 'get',
     path: '/metrics',
     summary: 'Get the metrics in Prometheus format',
     async respond(exchange) {
-      if (!mayRead(exchange))
-        throw new LicError('FORBIDDEN', 'Metrics are available only to the addresses in --metrics-from.');
+      const refused = metricsRefusal(exchange, readers);
+      if (refused !== undefined) throw new LicError('FORBIDDEN', refused);
       const problems = await activations.check();
       // A store that can't be read may also hang.
       const canCount = !problems.some(({ kind }) => kind === 'store' || kind === 'behind');
