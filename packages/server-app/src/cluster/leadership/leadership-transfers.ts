@@ -55,13 +55,13 @@ export class LeadershipTransfers {
     return this.#moving;
   }
 
-  /** Throws the refusal with which a server would answer an operator's transfer. */
+  /** Throws as an operator's transfer would, if the server refuses it or does not answer. */
   async check(to: PeerId): Promise<void> {
     try {
       await this.#parts.calls.call(to, 'control.check', null, controlCallMs);
     } catch (error) {
       // A server of the previous release does not know this call.
-      if (isLicError(error, 'TRANSFER_FAILED') || isLicError(error, 'NOT_READY')) throw error;
+      if (!isLicError(error, 'METHOD_UNKNOWN')) throw error;
     }
   }
 

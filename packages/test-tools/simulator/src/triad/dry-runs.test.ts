@@ -29,7 +29,7 @@ async function start() {
     expect(answer).toMatchObject({ result: preview.result });
     return preview.message;
   }
-  return { cluster, previewAndSend };
+  return { cluster, ask, previewAndSend };
 }
 
 it('previews which server leads after a drain, an undrain or a transfer', { tags: 'slow' }, async () => {
@@ -49,6 +49,13 @@ it('previews which server leads after a drain, an undrain or a transfer', { tags
     await cluster.run(text.source.includes('healthy') ? 15_000 : 3_000);
     expect(await cluster.leader(), text.source).toBe(cluster.server(rank));
   }
+});
+
+it('fails the preview of a transfer to a server that does not answer', { tags: 'slow' }, async () => {
+  const { cluster, ask } = await start();
+  cluster.server(2).runtime.pause();
+  const preview = await ask({ verb: 'transfer', to: '2', dryRun: true });
+  expect(preview).toMatchObject({ t: 'error', message: expect.stringMatching(/did not answer|can't be reached/) });
 });
 
 it('previews changes of administrators, and refuses what the change refuses', { tags: 'slow' }, async () => {
