@@ -103,6 +103,7 @@ export const timelineChange = () =>
           before: z.string(),
           after: z.string(),
           hasDates: z.boolean().describe('whether either text has a date'),
+          isLoss: z.literal(true).optional().describe('the pool shrinks, and a feature that it serves loses seats'),
         }),
       )
       .describe('the pools whose seats change on any day, as text; at most 1000'),

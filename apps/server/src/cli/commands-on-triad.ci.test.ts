@@ -126,6 +126,7 @@ it('says in a dry run whose seats shrink, and keeps each license in its file', {
           before: '3 seats permanently',
           after: '1 seat permanently',
           hasDates: false,
+          isLoss: true,
         },
       ],
       losses: [expect.objectContaining({ feature: 'merge', before: 3, after: 1 })],

@@ -32,7 +32,7 @@ const poolColumns: readonly Column<PoolChange>[] = [
 /** The most losses that the warning lists. The table of timelines marks the others. */
 const namedLossesMax = 5;
 
-const timelineColumns: readonly Column<ChangePreview['timelines'][number] & { readonly isLoss: boolean }>[] = [
+const timelineColumns: readonly Column<ChangePreview['timelines'][number]>[] = [
   featureColumn,
   { title: 'Before', kind: 'prose', cell: ({ before }) => <Name text={before} /> },
   {
@@ -56,8 +56,6 @@ const holderColumns: readonly Column<ChangePreview['holders'][number]>[] = [
 /** The preview of a change of licenses, as `lic license add --dry-run` prints it. */
 export function LicensePreview({ preview }: { readonly preview: ChangePreview }) {
   const { pools, holders, timelines, losses, advice, added, replaced, removed } = preview;
-  const losing = new Set(losses.map(({ feature }) => feature));
-  const rows = timelines.map((timeline) => ({ ...timeline, isLoss: losing.has(timeline.feature) }));
   return (
     <>
       {lossText(preview) && (
@@ -78,7 +76,7 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
       <h3>Seats over time</h3>
       <Table
         label="Seats over time"
-        rows={rows.toSorted((a, b) => Number(b.isLoss) - Number(a.isLoss))}
+        rows={timelines.toSorted((a, b) => Number(b.isLoss ?? false) - Number(a.isLoss ?? false))}
         columns={timelineColumns}
         empty="No seat counts change at any time."
       />

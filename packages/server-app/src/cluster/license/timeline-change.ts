@@ -26,7 +26,7 @@ export function* compareTimelines(sides: Sides): Generator<void, Omit<TimelineCh
   const losses = yield* timelineLossesInSteps(before, after);
   yield;
   return {
-    timelines: changedTimelines(before, after),
+    timelines: yield* changedTimelines(before, after, losses),
     losses: losses.slice(0, previewTimelinesMax).map((loss) => ({
       feature: loss.feature,
       version: loss.version,
@@ -41,23 +41,33 @@ export function* compareTimelines(sides: Sides): Generator<void, Omit<TimelineCh
   };
 }
 
-function changedTimelines(
+function* changedTimelines(
   before: readonly SeatTimeline[],
   after: readonly SeatTimeline[],
-): TimelineChange['timelines'] {
+  losses: readonly TimelineLoss[],
+): Generator<void, TimelineChange['timelines']> {
   const byPool = (all: readonly SeatTimeline[]) => new Map(all.map((one) => [poolKey(one.feature, one.version), one]));
   const [was, will] = [byPool(before), byPool(after)];
   const text = (timeline: SeatTimeline | undefined) => (timeline ? describeTimeline(timeline) : 'not licensed');
-  return [...new Map([...was, ...will])]
+  const losing = new Set(losses.map(({ feature }) => feature));
+  const changed = [...new Map([...was, ...will])]
     .filter(([key]) => JSON.stringify(was.get(key)?.steps) !== JSON.stringify(will.get(key)?.steps))
-    .slice(0, previewTimelinesMax)
-    .map(([key, { feature, version }]) => ({
+    .slice(0, previewTimelinesMax);
+  const timelines: TimelineChange['timelines'][number][] = [];
+  for (const [key, { feature, version }] of changed) {
+    const [old, next] = [was.get(key), will.get(key)];
+    // `losses` names only one version of a feature, although several may shrink.
+    const ownLosses = yield* timelineLossesInSteps(old ? [old] : [], next ? [next] : []);
+    timelines.push({
       feature,
       version,
-      before: text(was.get(key)),
-      after: text(will.get(key)),
-      hasDates: [was, will].some((side) => (side.get(key)?.steps.length ?? 0) > 1),
-    }));
+      before: text(old),
+      after: text(next),
+      hasDates: [old, next].some((side) => (side?.steps.length ?? 0) > 1),
+      ...(ownLosses.some((loss) => losing.has(loss.feature)) && { isLoss: true }),
+    });
+  }
+  return timelines;
 }
 
 /** The features that lose all seats now, and get seats again later. */
