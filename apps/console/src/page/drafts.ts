@@ -14,6 +14,8 @@ export interface OwnDrafts {
   readonly discardedPolicies?: readonly PolicyDraft[];
   /** The texts of fields, by the title of their dialog and then by their name. */
   readonly dialogs?: Readonly<Record<string, Readonly<Record<string, string>> | undefined>>;
+  /** The fields of a forecast, by the user whom it is about and then by their name. */
+  readonly forecasts?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 }
 
 interface StoredText {

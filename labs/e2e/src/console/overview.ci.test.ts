@@ -213,6 +213,10 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await field('Seats').fill('9');
     await field('Fewest seats').fill('1');
     await tab.shows(/Yes\. .* 2 seats of "draft"/);
+    await tab.go('Seats');
+    await tab.page.goBack();
+    await tab.shows(/Yes\. .* 2 seats of "draft"/);
+    expect(await field('Fewest seats').inputValue()).toBe('1');
     expect(await tab.flaws()).toEqual([]);
     await grant.checkin();
     await site.admin({ verb: 'policyApply', text: policy });

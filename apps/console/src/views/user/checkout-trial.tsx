@@ -1,6 +1,7 @@
 import { pluralForm } from '@lic/interfaces/internal';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
+import { drafts } from '../../page/author.ts';
 import { connection } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
@@ -10,14 +11,7 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { Picker } from '../../parts/picker.tsx';
 import { Message, Name } from '../../parts/texts.tsx';
 import { DenialReason } from '../holders/denial-reason.tsx';
-import {
-  type FieldLook,
-  type TrialRequest,
-  type TypedFields,
-  trialFields,
-  trialProblem,
-  trialRequest,
-} from './trial-request.ts';
+import { type FieldLook, type TrialRequest, trialFields, trialProblem, trialRequest } from './trial-request.ts';
 
 /** Stands for the host of a user who has never been seen on one. */
 const unknownHost = 'unknown-host';
@@ -25,7 +19,8 @@ const unknownHost = 'unknown-host';
 /** Asks the server in control what `lic explain` asks: it decides a checkout, and takes no seat. */
 export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly hosts: readonly string[] }) {
   const { try: feature = '' } = route.value.parameters;
-  const [typed, setTyped] = useState<TypedFields>({});
+  const { forecasts } = drafts.own.value;
+  const typed = forecasts?.[user];
   const [showsAll, setShowsAll] = useState(false);
   const values: Readonly<Record<string, string | undefined>> = { host: hosts[0], ...typed };
   const request = trialRequest(user, feature, values);
@@ -55,7 +50,7 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
               look={look}
               value={values[name] ?? ''}
               suggestions={suggestions[name]}
-              onType={(value) => setTyped({ ...typed, [name]: value })}
+              onType={(value) => drafts.change({ forecasts: { ...forecasts, [user]: { ...typed, [name]: value } } })}
             />
           ))}
         <button type="button" class="quiet" onClick={() => setShowsAll(!showsAll)}>
