@@ -59,8 +59,13 @@ function Outcome({ value, error, isPending }: Answer<string>) {
 }
 
 function failureText(error: unknown): string {
-  if (isLicError(error) && error.details['reason'] === 'UNKNOWN_COMMAND')
-    return "The leader runs an older version, which can't preview this action.";
+  if (isFromOlderServer(error)) return "A server runs an older version, which can't preview this action.";
   const verdict = isOutcomeUnknown(error) ? 'No preview is available.' : 'The dry run was refused.';
   return `${verdict} ${errorMessage(error)}`;
+}
+
+/** An older server refuses a request with a field that it does not know, whether a standby or the page has sent it. */
+function isFromOlderServer(error: unknown): boolean {
+  if (isLicError(error, 'BAD_MESSAGE')) return error.message.includes('unknown key "dryRun"');
+  return isLicError(error) && error.details['reason'] === 'UNKNOWN_COMMAND';
 }
