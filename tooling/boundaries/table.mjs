@@ -290,7 +290,8 @@ export const importOrder = {
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
   'packages/server-app/src/admin': [
     'policy',
-    ['access', 'audit', 'backup', 'directory'],
+    ['audit', 'backup', 'directory'],
+    'access',
     'verbs',
     ['recovery', 'sign-in'],
     'queries',
