@@ -110,7 +110,7 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
   it('keeps keys and data through an upgrade, a removal and a purge', async () => {
     const kept = () =>
       system.sh(
-        'find /var/lib/lic /etc/lic -type f ! -path "/etc/lic/config*.yaml" | sort | xargs sha256sum; stat -c %U /etc/lic',
+        'find /var/lib/lic /etc/lic -type f ! -path /etc/lic/config.yaml ! -name config.public.yaml | sort | xargs sha256sum; stat -c %U /etc/lic',
       );
     const before = await kept();
     await system.sh('dpkg -i /tmp/lic.deb && apt-get remove -y lic && grep ^license: /etc/lic/config.yaml');
