@@ -45,6 +45,8 @@ const accepted: readonly string[] = [
   ),
   // A damaged log is cut and amended in one write.
   'Operation.entries is required',
+  // The backend also judges the `Host` of a request without an origin.
+  'ApiBackend.rightOfPage(origin) may be absent',
   // Fields that only unsupported releases omit.
   ...[
     'ApiAccess.status().noticeDetails',

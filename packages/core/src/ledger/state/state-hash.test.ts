@@ -270,6 +270,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'coveredGrants',
       'isOfTokens',
       'seatNames',
+      'atLimit',
     ],
     [kinds.meter]: ['endMs'],
     [kinds.session]: ['grants', 'queued', 'results', 'unreported', 'firstResult', 'lastResult'],
