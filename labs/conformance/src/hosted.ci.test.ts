@@ -1,3 +1,4 @@
+// @module-tag long
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll } from 'vitest';
 import { type Result, runSuite } from './runner/run-suite.ts';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { products } from '@lic/support/products';
 import { commandOf, RunningProduct } from '@lic/support/running-product';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

@@ -1,3 +1,4 @@
+// @module-tag long
 // Runs the same programs under `env` and under lic, and compares what they see.
 import { spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';

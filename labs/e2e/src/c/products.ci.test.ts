@@ -1,3 +1,4 @@
+// @module-tag long
 // Programs that use the C client, against one real triad.
 
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

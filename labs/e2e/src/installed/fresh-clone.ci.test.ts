@@ -1,3 +1,4 @@
+// @module-tag long
 // A newcomer's commands in a fresh clone. Their ports are fixed, so they run in a network namespace.
 import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { once } from 'node:events';
 import { appendFile, cp, readdir, readFile } from 'node:fs/promises';
 import { createServer, type RequestListener, request } from 'node:http';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { cp, readFile, rename, writeFile } from 'node:fs/promises';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { licCommand } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { describe, expect, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 // Runs the programs of the page from packed tarballs, outside the checkout. Only their ports are changed.
 import { readFileSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';

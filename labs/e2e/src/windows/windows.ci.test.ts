@@ -1,3 +1,4 @@
+// @module-tag long
 // lic.exe and the client on Node for Windows, under Wine. The tests share one triad, and the last one stops it.
 
 import { appendFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';

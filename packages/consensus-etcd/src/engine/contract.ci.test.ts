@@ -1,3 +1,4 @@
+// @module-tag long
 import { runtime } from '@lic/runtime';
 import { testConsensus } from '@lic/testkit';
 import { afterAll, beforeAll, describe, it } from 'vitest';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { licenseLimits } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';

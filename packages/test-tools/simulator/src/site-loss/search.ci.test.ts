@@ -1,3 +1,4 @@
+// @module-tag long
 import { expect, it } from 'vitest';
 import type { SiteLossPath } from './paths.ts';
 import { playSiteLoss } from './play.ts';
