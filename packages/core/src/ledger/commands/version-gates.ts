@@ -137,7 +137,7 @@ const versionGates: readonly VersionGate[] = [
     version: unreadGroupsVersion,
     stage: 'decode',
     covers: (command) => command.kind === 'members' && command.isUnread === true,
-    sentence: (version) => `Marking a directory group as unread needs ledger version ${version}.`,
+    sentence: (version) => `Marking a directory group as unread requires ledger version ${version}.`,
   },
   {
     version: signInsVersion,

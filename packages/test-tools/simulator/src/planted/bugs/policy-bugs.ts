@@ -85,7 +85,11 @@ export const policyBugs: readonly PlantedBug[] = [
     breaks: ['rules'],
     focus: { faults: [], actions: ['policy'], plan: busy },
     patches: [
-      { file: `${ledger}/state/limit-waiters.ts`, find: '    this.#noteDue(this.firstAt(limit));\n', replace: '' },
+      {
+        file: `${ledger}/state/limit-waiters.ts`,
+        find: '    this.#noteDue(this.#standing.get(key)?.first());\n',
+        replace: '',
+      },
     ],
   },
   {
