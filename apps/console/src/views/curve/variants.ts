@@ -63,9 +63,10 @@ export function curveOf<Curve extends Versioned>(curves: readonly Curve[], row: 
 
 /** Names a row by its feature, and also by its version if `all` has the feature in another one. */
 export function namerAmong(all: readonly Named[]): (row: Named) => string {
-  const byFeature = Map.groupBy(all, ({ feature }) => feature);
+  const versions = new Map<string, Set<Named['version']>>();
+  for (const { feature, version } of all) versions.set(feature, (versions.get(feature) ?? new Set()).add(version));
   return ({ feature, version }) =>
-    byFeature.get(feature)?.some((other) => other.version !== version) ? `${feature} ${version}` : feature;
+    [...(versions.get(feature) ?? [])].some((other) => other !== version) ? `${feature} ${version}` : feature;
 }
 
 interface Named {
