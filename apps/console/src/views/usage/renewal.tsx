@@ -184,7 +184,9 @@ function Summary({ label, rows, nameOf, currency }: SummaryProps) {
   const names = rows.map((row) => {
     const { advice, licensed } = row;
     const change = advice === undefined || advice.action === 'cancel' || licensed === 0 ? 0 : advice.change;
-    return change === 0 ? nameOf(row) : `${nameOf(row)} ${change > 0 ? '+' : '−'}${numberText(Math.abs(change))}`;
+    if (change === 0) return nameOf(row);
+    const sign = change > 0 ? '+' : '−';
+    return `${nameOf(row)} ${sign}${numberText(Math.abs(change))}`;
   });
   const cents = sumOf(rows, ({ advice }) => advice?.centsPerYear ?? 0);
   return (

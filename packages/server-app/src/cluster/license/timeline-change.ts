@@ -55,7 +55,8 @@ function* changedTimelines(
     .slice(0, previewTimelinesMax);
   const timelines: TimelineChange['timelines'][number][] = [];
   for (const [key, { feature, version }] of changed) {
-    const [old, next] = [was.get(key), will.get(key)];
+    const old = was.get(key);
+    const next = will.get(key);
     // `losses` names only one version of a feature, although several may shrink.
     const ownLosses = yield* timelineLossesInSteps(old ? [old] : [], next ? [next] : []);
     timelines.push({
