@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { fixedModes } from '@lic/support/fixed-modes';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { failAt } from '../testing/failing-files.ts';
@@ -43,3 +44,17 @@ it('a protected key opens only with its passphrase', async () => {
   expect(await openProtectedKey(pem, 'right')).toBe(privateKey.export(format));
   await expect(openProtectedKey(pem, 'wrong')).rejects.toMatchObject({ code: 'KEY_PASSPHRASE' });
 });
+
+it.skipIf(process.platform === 'win32')(
+  "a file system without permissions takes a server's identity, but a vendor key only with a passphrase",
+  { tags: 'slow' },
+  async () => {
+    await using directory = await TemporaryDirectory.make();
+    using _ = await fixedModes(0o777);
+    await expect(makeVendorKey(directory.path, 'Ed25519')).rejects.toMatchObject({ code: 'SECRET_PATH_UNSAFE' });
+    expect(readdirSync(directory.path)).toEqual([]);
+    await makeVendorKey(directory.path, 'Ed25519', async () => 'a long passphrase');
+    await loadOrMakeIdentity(directory.path);
+    expect(readdirSync(directory.path).sort()).toEqual(['.gitignore', 'identity.key', 'vendor.key', 'vendor.pub']);
+  },
+);

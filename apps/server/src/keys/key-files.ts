@@ -6,7 +6,14 @@ import { ed25519Scheme, type HostFacts, rsaPssScheme } from '@lic/core';
 import { readVendorKeys, schemeForPrivateKey } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { createFile, type FileAccess, ignoreSecret, protectSecret, redactedPath } from '@lic/runtime/internal/files';
+import {
+  assertKeepsFilesPrivate,
+  createFile,
+  type FileAccess,
+  ignoreSecret,
+  protectSecret,
+  redactedPath,
+} from '@lic/runtime/internal/files';
 import { failureCause } from '../files/failure-cause.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
@@ -106,6 +113,8 @@ export async function makeVendorKey(
   const taken = [path, publicKeyPath].find((one) => existsSync(one));
   if (taken !== undefined) throw neverOverwritten(taken);
   const passphrase = await askPassphrase?.();
+  await makeDirectory(dirname(path));
+  if (passphrase === undefined) await assertKeepsFilesPrivate(dirname(path));
   const { privateKeyPem, publicKey } = await (alg === 'Ed25519' ? ed25519Scheme : rsaPssScheme).generate();
   await writeNew(
     path,

@@ -3,7 +3,7 @@ import { dirname, resolve, sep } from 'node:path';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
-import { type FileAccess, protectSecret } from '@lic/runtime/internal/files';
+import { assertKeepsFilesPrivate, type FileAccess, protectSecret } from '@lic/runtime/internal/files';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
@@ -68,9 +68,12 @@ function licensesIn(text: string): License[] {
   }
 }
 
-/** Writes the file that `--out` names. Throws `SECRET_PATH_UNSAFE` for a private file that git or npm would take. */
+/** Writes the file that `--out` names. Throws `SECRET_PATH_UNSAFE` for a private file that others could get. */
 export async function writeOutput(path: string, text: string, mode?: FileAccess): Promise<void> {
-  if (mode === 'private') await asInvoker(() => protectSecret(path));
+  if (mode === 'private') {
+    await asInvoker(() => assertKeepsFilesPrivate(dirname(path)));
+    await asInvoker(() => protectSecret(path));
+  }
   await asInvoker(() => replaceFile(path, text, mode)).catch((cause: unknown) => {
     throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   });

@@ -7,6 +7,7 @@ export { looksLikeSecret, looksUnexpanded, redactedPath, redactedPathAdvice } fr
 export { setPrivateAcl, setPrivateAclSync } from '../node/private-acl.ts';
 export { packageRootOf } from '../node/secrets/exposure.ts';
 export { appendRules, selfRule } from '../node/secrets/ignore-file.ts';
+export { assertKeepsFilesPrivate } from '../node/secrets/private-modes.ts';
 export {
   ignoreFromPackageRoot,
   ignoreSecret,

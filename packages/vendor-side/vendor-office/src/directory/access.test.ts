@@ -1,5 +1,6 @@
-import { chmodSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fixedModes } from '@lic/support/fixed-modes';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
 import { copyOffice } from '../copy/copy-office.ts';
@@ -9,9 +10,11 @@ import { OfficeDirectory } from './office-directory.ts';
 
 const modeOf = (...path: string[]): string => (statSync(join(...path)).mode & 0o777).toString(8);
 
+const sale = { customer: 'ann', products: { studio: 1 }, for: '1y', machines: 1 };
+
 async function sellIn(path: string): Promise<Office> {
   const office = await Office.create(path, { vendor: 'acme' });
-  await new Sales(office).sell({ customer: 'ann', products: { studio: 1 }, for: '1y', machines: 1 });
+  await new Sales(office).sell(sale);
   return office;
 }
 
@@ -41,6 +44,27 @@ describe.skipIf(process.platform === 'win32')('the permissions of an office', { 
     await sellIn(directory.path);
     expect([modeOf(directory.path), modeOf(directory.path, '.lic')]).toEqual(['755', '700']);
     expect(journalModes(directory.path)).toEqual(['600', '700']);
+  });
+
+  it('refuse a new office, a copy and a first secret on a file system that has none', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const unsold = await Office.create(directory.at('unsold'), { vendor: 'acme' });
+    using _ = await fixedModes(0o755);
+    const refusal = { code: 'SECRET_PATH_UNSAFE', message: expect.stringContaining('has mode 755') };
+    await expect(sellIn(directory.at('new'))).rejects.toMatchObject(refusal);
+    await expect(copyOffice(unsold.store, new OfficeDirectory(directory.at('copy')))).rejects.toMatchObject(refusal);
+    await expect(new Sales(unsold).sell(sale)).rejects.toMatchObject(refusal);
+    expect([readdirSync(directory.at('new')), readdirSync(directory.at('copy'))]).toEqual([[], []]);
+    expect(existsSync(directory.at('unsold/office.secret'))).toBe(false);
+  });
+
+  it('are not required of an office that has its secret, and may be fixed if they are private', async () => {
+    await using directory = await TemporaryDirectory.make();
+    using _private = await fixedModes(0o700);
+    const office = await sellIn(directory.path);
+    using _open = await fixedModes(0o777);
+    await new Sales(office).sell({ ...sale, customer: 'ben' });
+    expect([...(await office.store.journal()).customers.keys()]).toEqual(['ann', 'ben']);
   });
 
   it.each(['.', 'office'])("admit the group of a shared directory, with the office at '%s'", async (below) => {

@@ -2,7 +2,7 @@
 // created later gets the permissions of the directories that exist, so an administrator decides by changing those.
 import { chmodSync, existsSync, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { setPrivateAcl } from '@lic/runtime/internal/files';
+import { assertKeepsFilesPrivate, setPrivateAcl } from '@lic/runtime/internal/files';
 import { workName } from './layout.ts';
 
 const setgid = 0o2000;
@@ -39,9 +39,12 @@ export function makeDirectories(path: string, mode: number): string | undefined 
 /**
  * Creates the directory of a new office, or takes an existing one, and closes it to other accounts. A directory that
  * has other files stays as it is, and only the office's own files in it become private.
+ *
+ * @throws `SECRET_PATH_UNSAFE` on a file system that can't keep a file private.
  */
 export async function prepareOfficeDirectory(path: string): Promise<void> {
   const isNew = mkdirSync(path, { recursive: true }) !== undefined;
+  await assertKeepsFilesPrivate(path);
   const isForGroup = isNew
     ? isShared(modeOf(dirname(resolve(path))))
     : (modeOf(path) & (groupWrites | othersWrite)) === groupWrites;
@@ -57,7 +60,7 @@ async function restrict(directory: string, mode: number): Promise<void> {
   try {
     chmodSync(directory, mode);
   } catch {
-    // A mounted volume may belong to another account, or have no modes.
+    // A mounted volume may belong to another account, or have fixed modes.
   }
 }
 

@@ -61,11 +61,20 @@ export class CustomerJournals {
     const named = new Set(customers.filter((name) => customerIdSchema.safeParse(name).success).map(customerJournal));
     const entries = [...named].flatMap((file) => this.#entriesOf(file));
     const terms = withSharers === true ? [...mentioning, ...entries.flatMap(termsOf)] : mentioning;
-    const found = new Set(await index.search(terms));
-    for (const [file, unmoved] of this.#unmoved)
-      if (unmoved.flatMap(termsOf).some((term) => terms.includes(term))) found.add(file);
-    const others = [...found].filter((file) => !named.has(file));
-    return this.#journalOf([...entries, ...others.flatMap((file) => this.#entriesOf(file))]);
+    if (terms.length === 0) return this.#journalOf(entries);
+
+    const wanted = new Set(terms);
+    const isWanted = (entry: JournalEntry): boolean => termsOf(entry).some((term) => wanted.has(term));
+    const findOthers = async (): Promise<JournalEntry[]> => {
+      const found = new Set(await index.search(terms));
+      for (const [file, unmoved] of this.#unmoved) if (unmoved.some(isWanted)) found.add(file);
+      return [...found].filter((file) => !named.has(file)).flatMap((file) => this.#entriesOf(file));
+    };
+    // One owner settles a look-up. That nobody has a term, or nobody else, depends on all journals.
+    const owners = customers.length === 0 ? await findOthers() : [];
+    if (owners.some(isWanted)) return this.#journalOf(owners);
+    const hasAudited = await index.auditAll();
+    return this.#journalOf(customers.length === 0 && !hasAudited ? owners : [...entries, ...(await findOthers())]);
   }
 
   /** The errors of the editions, and of the journals that the index knows to be damaged. */

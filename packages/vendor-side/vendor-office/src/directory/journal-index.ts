@@ -6,7 +6,7 @@ import { termsOf } from '../journal/lines.ts';
 import { folders } from '../store/documents.ts';
 import { skipDamaged } from '../store/faults.ts';
 import { makeWorkDirectory } from './access.ts';
-import { copyOf, journalsName, workName } from './layout.ts';
+import { copyOf, customerJournal, journalsName, shardOf, workName } from './layout.ts';
 import type { OfficeFiles } from './office-files.ts';
 
 /** The stamp of a file that must be read again. */
@@ -19,6 +19,8 @@ const differingMark = '<differing>';
 /** How many journals one audit checks, give or take a shard. It keeps a command's time independent of the office's size. */
 const auditedJournalsMax = 1_000;
 const auditEveryMs = 5_000;
+/** The file that names the shard at which the last audit of any process stopped. */
+const lastAuditedName = 'last-audited';
 
 /**
  * Finds the journals that mention a term. It is a cache outside git that needs no lock, and may be deleted at any time.
@@ -27,7 +29,8 @@ const auditEveryMs = 5_000;
  * The last line has the length of the rows, and the stamp of the shard's directory. Git and the office replace a file
  * instead of writing into it, which changes that stamp. So a search checks 256 stamps, and reads only changed journals.
  * Each stamp covers the acknowledged copy too. An editor may write in place, so an *audit* also checks the journals'
- * own stamps: at the first search, and then every few seconds, each time for the next shards.
+ * own stamps: at the first search, and then every few seconds, each time for the shards after the last audit's. Before
+ * an answer that depends on all journals, a *full audit* checks every shard.
  */
 export class JournalIndex {
   readonly #office: string;
@@ -36,10 +39,13 @@ export class JournalIndex {
   readonly #runtime: Runtime;
   /** The stamps in each shard's table, with the table's hash. */
   readonly #parsed = new Map<string, { readonly hash: string; readonly stamps: ReadonlyMap<string, string> }>();
-  #unauditedShards: string[] = [];
+  readonly #isServing: () => boolean;
+  #lastAudited: string | undefined;
   #nextAuditAtMs = -Infinity;
+  #nextFullAuditAtMs = -Infinity;
 
-  constructor(files: OfficeFiles, runtime: Runtime) {
+  constructor(files: OfficeFiles, runtime: Runtime, isServing: () => boolean) {
+    this.#isServing = isServing;
     this.#office = files.path;
     this.#files = files;
     this.#path = join(files.path, workName, 'index');
@@ -52,7 +58,8 @@ export class JournalIndex {
   }
 
   /** The journals that were damaged when they were last read. */
-  damaged(): Promise<string[]> {
+  async damaged(): Promise<string[]> {
+    await this.auditAll();
     return this.#find([damagedMark]);
   }
 
@@ -63,6 +70,7 @@ export class JournalIndex {
 
   /** The stamps of all journals by their names, a shard at a time. An unsettled one is empty. */
   async *stamps(): AsyncGenerator<ReadonlyMap<string, string>> {
+    await this.auditAll();
     await this.#audit();
     for (const shard of await this.#files.shards()) {
       const rows = await this.#rows(shard);
@@ -70,6 +78,29 @@ export class JournalIndex {
       const stamps = known?.hash === hash ? known.stamps : stampsIn(rows);
       this.#parsed.set(shard, { hash, stamps });
       yield stamps;
+    }
+  }
+
+  /**
+   * Checks every journal, unless it has just done so, and returns whether it did. A service never does, since any
+   * visitor could cause that work, and its other audits go on anyway.
+   */
+  async auditAll(): Promise<boolean> {
+    if (this.#isServing() || this.#runtime.monotonic() < this.#nextFullAuditAtMs) return false;
+    for (const shard of await this.#files.shards()) await this.#auditShard(shard);
+    this.#nextFullAuditAtMs = this.#runtime.monotonic() + auditEveryMs;
+    this.#nextAuditAtMs = this.#nextFullAuditAtMs;
+    return true;
+  }
+
+  /** Checks the journals of these customers. */
+  async auditCustomers(customers: Iterable<string>): Promise<void> {
+    for (const customer of customers) {
+      const [shard, start] = [shardOf(customer), `${customerJournal(customer)}\t`];
+      if (!existsSync(this.#tablePath(shard))) continue;
+      const rows = (await this.#rows(shard)).toString();
+      if (rows.split('\n').some((row) => row.startsWith(start) && this.#isOutdated(row)))
+        await this.#update(shard, rows);
     }
   }
 
@@ -90,15 +121,27 @@ export class JournalIndex {
   async #audit(): Promise<void> {
     if (this.#runtime.monotonic() < this.#nextAuditAtMs) return;
     this.#nextAuditAtMs = this.#runtime.monotonic() + auditEveryMs;
-    if (this.#unauditedShards.length === 0) this.#unauditedShards = [...(await this.#files.shards())];
-    for (let audited = 0; audited < auditedJournalsMax; ) {
-      const shard = this.#unauditedShards.shift();
-      if (shard === undefined) return;
-      const rows = (await this.#rows(shard)).toString();
-      const lines = rows.split('\n').slice(0, -1);
-      if (lines.some((row) => this.#isOutdated(row))) await this.#update(shard, rows);
-      audited += lines.length;
+    const path = join(this.#path, lastAuditedName);
+    const last = this.#lastAudited ?? attempt(() => readFileSync(path, 'utf8')) ?? '';
+    const shards = await this.#files.shards();
+    let audited = 0;
+    for (const shard of [...shards.filter((one) => one > last), ...shards.filter((one) => one <= last)]) {
+      audited += await this.#auditShard(shard);
+      if (audited < auditedJournalsMax) continue;
+      this.#lastAudited = shard;
+      // In a group's office, the file may belong to another account.
+      attempt(() => rmSync(path, { force: true }));
+      attempt(() => writeFileSync(path, shard, { flag: 'wx' }));
+      return;
     }
+  }
+
+  /** Returns the number of journals that it has checked. */
+  async #auditShard(shard: string): Promise<number> {
+    const rows = (await this.#rows(shard)).toString();
+    const lines = rows.split('\n').slice(0, -1);
+    if (lines.some((row) => this.#isOutdated(row))) await this.#update(shard, rows);
+    return lines.length;
   }
 
   #isOutdated(row: string): boolean {

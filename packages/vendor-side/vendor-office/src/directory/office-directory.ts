@@ -93,7 +93,7 @@ export class OfficeDirectory extends OfficeStore {
     this.#copy = new AcknowledgedCopy(this, this.#files);
     this.#staging = new Staging(this);
     this.#movedLine = new MovedLine(path);
-    this.#index = new JournalIndex(this.#files, runtime);
+    this.#index = new JournalIndex(this.#files, runtime, () => this.#service !== undefined);
     this.#repairs = new Repairs(this, { files: this.#files, copy: this.#copy, index: this.#index });
     this.#writer = new JournalWriter(this, {
       files: this.#files,
@@ -111,7 +111,9 @@ export class OfficeDirectory extends OfficeStore {
       await this.#copy.tryToCreate();
       const journal = await this.#read(scope);
       await this.#completeCommitted();
-      if ([...journal.customers.values()].some(({ erasure }) => erasure)) await this.#completeErasures();
+      const erased = [...journal.customers.values()].filter(({ erasure }) => erasure).map(({ customer }) => customer);
+      await this.#index.auditCustomers(erased);
+      if (erased.length > 0) await this.#completeErasures();
       if (this.#service !== undefined && scope !== undefined) await this.#keepPulled(journal);
       return journal;
     });
@@ -122,6 +124,7 @@ export class OfficeDirectory extends OfficeStore {
     if (this.#files.has(editionsJournal)) {
       this.#assertNoMerge();
       await this.#copy.tryToCreate();
+      await this.#index.auditAll();
       await this.#completeErasures();
       yield* new CustomerJournals(this.#files, this.#files.entries(rootJournal)).each(onDamaged);
       await this.#outsideMerge(() => this.#completeCommitted());
@@ -150,6 +153,7 @@ export class OfficeDirectory extends OfficeStore {
 
   override reversions(): Promise<Reversions> {
     return this.#outsideMerge(async () => {
+      await this.#index.auditAll();
       await this.#completeErasures();
       return { files: await this.#repairs.reverted(), repairs: this.#repairs.recent() };
     });
@@ -169,6 +173,7 @@ export class OfficeDirectory extends OfficeStore {
       const journal = await this.#outsideMerge(() => this.#read(scope));
       const change = await decide(journal);
       if (change.entries.length === 0) await this.#keepPulled(journal);
+      else await this.#index.auditCustomers(scope?.customers ?? []);
       await this.#writer.append(lock, change);
       await change.afterwards?.();
       return change.result;

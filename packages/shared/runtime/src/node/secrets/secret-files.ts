@@ -10,6 +10,7 @@ import { replaceFileWith } from '../files.ts';
 import { type Exposure, exposureOf, packageRootOf } from './exposure.ts';
 import { appendRules, readIgnoreFile, selfRule } from './ignore-file.ts';
 import { excludes, literal } from './patterns.ts';
+import { assertKeepsFilesPrivate } from './private-modes.ts';
 import { askGit, excludeFileOf, isTracked, workTreeOf } from './work-tree.ts';
 
 const stickyBit = 0o1000;
@@ -26,6 +27,7 @@ interface Place {
  * @throws `SECRET_PATH_UNSAFE`, before anything is written.
  */
 export async function writeSecretFile(path: string, text: string, runtime: BusyFileOptions['runtime']): Promise<void> {
+  await assertKeepsFilesPrivate(dirname(path));
   await protectSecret(path);
   await replaceFileWith(path, { runtime, mode: 'private' }, (file) => file.writeFile(text));
 }
