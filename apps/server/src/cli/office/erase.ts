@@ -42,7 +42,7 @@ export async function erase(customer: string, options: EraseOptions): Promise<nu
 }
 
 function describeOverridden(order: string): string {
-  return `The erasure has overridden another clone's order (${order}). Git's history has it. If it was paid, refund it or sell it again under a new name.`;
+  return `The erasure has overridden another clone's order (${order}). Look it up in git's history or in your shop. If it was paid, refund it or sell it again under a new name.`;
 }
 
 /** Describes where a customer's data stays after an erasure. */

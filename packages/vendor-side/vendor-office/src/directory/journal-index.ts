@@ -15,6 +15,8 @@ const unsettled = '?';
 const damagedMark = '<damaged>';
 /** What the row of a journal that differs from its acknowledged copy has among its hashes. */
 const differingMark = '<differing>';
+/** What the row of a journal with an erasure has among its hashes. */
+const erasedMark = '<erased>';
 
 /** How many journals one audit checks, give or take a shard. It keeps a command's time independent of the office's size. */
 const auditedJournalsMax = 1_000;
@@ -66,6 +68,11 @@ export class JournalIndex {
   /** The journals that differed from their acknowledged copies when they were last read, except damaged ones. */
   differing(): Promise<string[]> {
     return this.#find([differingMark]);
+  }
+
+  /** The journals that had an erasure when they were last read, except damaged ones. */
+  erased(): Promise<string[]> {
+    return this.#find([erasedMark]);
   }
 
   /** The stamps of all journals by their names, a shard at a time. An unsettled one is empty. */
@@ -225,16 +232,17 @@ export class JournalIndex {
   /** A damaged journal keeps its `old` hashes, and gets those of each string in it and in its customer's licenses. */
   #hashesIn(file: string, old: readonly string[]): string[] {
     try {
-      const hashes = [...new Set(this.#files.customerEntries(file).flatMap(termsOf))].map(hashOf);
+      const entries = this.#files.customerEntries(file);
+      const hashes = [...new Set(entries.flatMap(termsOf))].map(hashOf);
+      if (entries.some(({ type }) => type === 'erasure')) hashes.push(erasedMark);
       return this.#files.stateOf(file) === 'same' ? hashes : [differingMark, ...hashes];
     } catch (error) {
       skipDamaged(error, () => {});
       const licenses = attempt(() => this.#licensesOf(basename(file, '.jsonl'))) ?? [];
       const paths = [join(this.#office, file), join(this.#office, copyOf(file)), ...licenses];
       const strings = new Set(paths.flatMap((path) => attempt(() => readFileSync(path, 'utf8').split('"')) ?? []));
-      return [
-        ...new Set([damagedMark, ...old.filter((hash) => hash !== differingMark), ...Array.from(strings, hashOf)]),
-      ];
+      const kept = old.filter((hash) => hash !== differingMark && hash !== erasedMark);
+      return [...new Set([damagedMark, ...kept, ...Array.from(strings, hashOf)])];
     }
   }
 

@@ -58,9 +58,10 @@ export class Repairs {
     return all.filter(({ at }) => this.#office.runtime.now() - Date.parse(at) < reportedMs);
   }
 
-  /** The journals with an erasure that a pull has brought, or that a crash has interrupted. */
+  /** The journals with an erasure that a pull has brought or has added documents to, or that a crash has interrupted. */
   async pendingErasures(): Promise<string[]> {
-    return (await this.#differingJournals()).filter((file) => this.#erasures.isPending(file));
+    const pulled = (await this.#differingJournals()).filter((file) => this.#erasures.isPending(file));
+    return [...new Set([...pulled, ...(await this.#journalsWithLeftovers())])];
   }
 
   /** Carries out the {@link pendingErasures}. The caller holds the lock. */
@@ -75,7 +76,8 @@ export class Repairs {
     await this.#copy.create();
     const journals = await this.#differingJournals();
     // An erased customer's documents would otherwise look like a loss.
-    for (const file of journals) await this.#erasures.complete(file, assertAllowed).catch(unlessDenied);
+    for (const file of new Set([...journals, ...(await this.#journalsWithLeftovers())]))
+      await this.#erasures.complete(file, assertAllowed).catch(unlessDenied);
     const documents = new Set(this.#sampledDocuments());
     for (const file of journals) for (const named of filesNamedIn(this.#files.journal(file))) documents.add(named);
     const hasLoss =
@@ -134,6 +136,10 @@ export class Repairs {
   async #differingJournals(): Promise<string[]> {
     const journals = [editionsJournal, rootJournal, ...(await this.#index.differing())];
     return journals.filter((file) => this.#files.stateOf(file) !== 'same');
+  }
+
+  async #journalsWithLeftovers(): Promise<string[]> {
+    return (await this.#erasures.withLeftovers(await this.#index.erased()).catch(unlessDenied)) || [];
   }
 
   #sampledDocuments(): string[] {

@@ -12,6 +12,7 @@ import { Startup } from '../lifecycle/startup.ts';
 import { Office } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
 import { Shop } from '../shop/shop.ts';
+import { UnusableInvoices } from '../shop/unusable-invoices.ts';
 import { OfficeStore } from '../store/office-store.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { oldKeyOf, rowsOf } from '../testing/customer-rows.ts';
@@ -31,6 +32,14 @@ function dumpOf(path: string): string {
 function expectErased(path: string): void {
   const lines = dumpOf(path).split('\n');
   expect(lines.filter((line) => line.includes(marker) || /(?:licenses|statements)\/acme/.test(line))).toEqual([]);
+}
+
+/** The customers for whom a service reports the problem `overridden`. */
+async function reported(office: Office): Promise<string[]> {
+  const problems = new Problems();
+  const startup = new Startup(office, { isRestored: false, logger: silentLogger });
+  await new Health({ office, signers: [], problems }, { startup, logger: silentLogger }).checkReading();
+  return problems.list('overridden').map(({ subject }) => subject);
 }
 
 const waitingOrder = { type: 'refund', customer: 'acme', reference: `${marker}-refund`, of: 'unknown' } as const;
@@ -140,26 +149,82 @@ describe.runIf(hasGit).each([true, false])('an office in git (migrated: %s)', (i
     await commitAll(clones.at('busy'));
     await eraseCustomer(office, 'acme');
     await commitAll(directory.path);
-    const reported = async (): Promise<string[]> => {
-      const problems = new Problems();
-      const startup = new Startup(office, { isRestored: false, logger: silentLogger });
-      await new Health({ office, signers: [], problems }, { startup, logger: silentLogger }).checkReading();
-      return problems.list('overridden').map(({ subject }) => subject);
-    };
-    expect(await reported()).toEqual([]);
+    expect(await reported(office)).toEqual([]);
     await git(directory.path, 'pull', '--no-rebase', '--no-edit', clones.at('busy'), 'main');
-    expect(await reported()).toEqual(['acme']);
+    expect(await reported(office)).toEqual(['acme']);
     expect((await eraseCustomer(office, 'acme')).overridden).toEqual([`${entry.at} ${entry.ids.join(' ')}`]);
-    expect(await reported()).toEqual([]);
+    expect(await reported(office)).toEqual([]);
     expectErased(directory.path);
+  });
+
+  async function cloneOf({ directory, office }: SampleOffice, path: string): Promise<Office> {
+    await git(directory.path, 'clone', '.', path);
+    return new Office(path, { runtime: office.store.runtime });
+  }
+
+  const pull = (into: Office, from: Office, branch = 'main') =>
+    git(into.store.name, 'pull', '--no-rebase', '--no-edit', from.store.name, branch);
+
+  it('reports the payments that waited in a clone, also to the clone that has erased', async () => {
+    await using sample = await committedOffice();
+    await using clones = await TemporaryDirectory.make();
+    const busy = await cloneOf(sample, clones.at('busy'));
+    const names = { customer: 'acme', reference: `${marker}-paid` };
+    const answer = await new Shop(busy).post({ type: 'addOn', ...names, products: { compare: 1 } });
+    expect(answer.state).toBe('waiting');
+    await new UnusableInvoices(busy.store).report({ ...names, reference: `${marker}-invoice`, reason: marker });
+    await eraseCustomer(sample.office, 'acme');
+    await commitAll(sample.directory.path);
+
+    await pull(busy, sample.office);
+    expect(await reported(busy)).toEqual(['acme']);
+    expectErased(busy.store.name);
+    await commitAll(busy.store.name);
+    await pull(sample.office, busy);
+    expect(await reported(sample.office)).toEqual(['acme']);
+    expect((await eraseCustomer(sample.office, 'acme')).overridden).toEqual([
+      expect.stringMatching(/^2026-\S+ shop\/waiting\/acme\+\w+\.json$/),
+      expect.stringMatching(/^2026-\S+ shop\/invoices\/acme\+\w+\.json$/),
+    ]);
+    await commitAll(sample.directory.path);
+    await pull(busy, sample.office);
+    expect([await reported(busy), await reported(sample.office)]).toEqual([[], []]);
+  });
+
+  it('deletes the documents that later merges bring, and keeps an invoice from after the erasure', async () => {
+    await using sample = await committedOffice();
+    const { office, directory } = sample;
+    await using clones = await TemporaryDirectory.make();
+    const late = await cloneOf(sample, clones.at('late'));
+    await eraseCustomer(office, 'acme');
+    const invoices = new UnusableInvoices(office.store);
+    await invoices.report({ customer: 'acme', reference: 'new', reason: marker });
+    const merge = async (): Promise<void> => {
+      for (const { store } of [late, office]) await commitAll(store.name);
+      await pull(office, late);
+      expect(dumpOf(directory.path)).toContain(marker);
+    };
+
+    await late.store.write('statements/acme/2026-02.json', marker);
+    await merge();
+    await sample.first({ compare: 1 }, { customer: 'other' }, { confirmed: true });
+    expectErased(directory.path);
+    expect(await reported(office)).toEqual([]);
+
+    await new Shop(late).post({ type: 'addOn', customer: 'acme', reference: marker, products: { compare: 1 } });
+    await merge();
+    await office.customers();
+    expectErased(directory.path);
+    expect(await reported(office)).toEqual(['acme']);
+    expect((await previewErasure(office, 'acme')).overridden).toHaveLength(1);
+    expect(await invoices.list()).toMatchObject([{ reference: 'new' }]);
   });
 
   it('overrides the lines of a clone in either order of merging, and keeps its revocation', async () => {
     await using sample = await committedOffice();
     await using clones = await TemporaryDirectory.make();
     const clone = async (name: string): Promise<Office> => {
-      await git(clones.path, 'clone', sample.directory.path, name);
-      const office = new Office(clones.at(name), { runtime: sample.office.store.runtime });
+      const office = await cloneOf(sample, clones.at(name));
       expect(await office.customers()).toHaveLength(1);
       return office;
     };
@@ -173,8 +238,6 @@ describe.runIf(hasGit).each([true, false])('an office in git (migrated: %s)', (i
     await eraseCustomer(sample.office, 'acme');
     await commitAll(sample.directory.path);
 
-    const pull = (into: Office, from: Office, branch: string) =>
-      git(into.store.name, 'pull', '--no-rebase', '--no-edit', from.store.name, branch);
     await pull(idle, sample.office, 'main');
     expect(await idle.customers()).toEqual([]);
     expectErased(idle.store.name);
@@ -184,6 +247,7 @@ describe.runIf(hasGit).each([true, false])('an office in git (migrated: %s)', (i
       expect([await office.customers(), (await office.revoked()).serverKeys]).toEqual([[], serverKeys]);
       expect(await new Shop(office).waiting()).toEqual([]);
       expect(dumpOf(join(office.store.name, '.lic'))).not.toContain(marker);
+      expect(await reported(office)).toEqual([]);
       await eraseCustomer(office, 'acme');
       expectErased(office.store.name);
       expect((await office.revoked()).serverKeys).toEqual(serverKeys);

@@ -26,6 +26,9 @@ export const erasureFields = {
   origins: z.array(z.string()),
   /** The time and license ids of each order that a clerk has erased knowingly. */
   orders: z.array(z.string()),
-  /** The same of each order that another clone has recorded without seeing the erasure. Absent if there is none. */
+  /**
+   * The same of each order that another clone has recorded without seeing the erasure, and the time and document of each
+   * payment that waited there. Absent if there is none.
+   */
   overridden: z.array(z.string()).optional(),
 };

@@ -62,6 +62,13 @@ export const unusableInvoiceSchema = z.object({
 export type UnusableInvoice = z.infer<typeof unusableInvoiceSchema>;
 type Names = z.infer<typeof invoiceNamesSchema>;
 
+/** Replaces a report's personal text. The flag keeps the report from being removed as a leftover of the erasure. */
+const forErasedCustomer = {
+  licensee: undefined,
+  reason: 'The shop is billing a customer who was erased.',
+  isAfterErasure: true,
+};
+
 const waitingFolder = `${folders.shop}/invoices`;
 const waitingFile = (names: Names): string => `${waitingFolder}/${nameOf(names)}`;
 const dismissedFile = (names: Names): string => `${folders.shop}/dismissed-invoices/${nameOf(names)}`;
@@ -92,7 +99,7 @@ export class UnusableInvoices {
         ...report,
         reason: withoutAddresses(report.reason),
         ...(refund && { kind: 'importRefunded' }),
-        ...(erasure && { licensee: undefined, reason: 'The shop is billing a customer who was erased.' }),
+        ...(erasure && forErasedCustomer),
       });
       return 'waiting';
     }, report.customer);

@@ -1,7 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import type { ErasureEntry } from '../journal/entries.ts';
-import { folders, readJson } from './documents.ts';
+import { folders, parseJsonDocument, readJson } from './documents.ts';
 import type { OfficeStore } from './office-store.ts';
 
 /** The part of a store that holds documents. */
@@ -63,6 +63,33 @@ const rules: Record<keyof typeof folders, Rule> = {
  */
 export async function eraseDocuments(documents: Documents, erasure: ErasureEntry): Promise<void> {
   for (const [key, rule] of Object.entries(rules)) await rule(documents, folders[key as keyof typeof folders], erasure);
+}
+
+/**
+ * Identifies the payments that wait for an erased customer, and that its erasure did not know of. Each mark has the time
+ * of arrival and the document's name, which has no text apart from the customer's name.
+ */
+export async function unseenPayments(documents: Documents, { customer, origins }: ErasureEntry): Promise<string[]> {
+  const schema = z.object({ at: z.iso.datetime(), order: z.object({ type: z.string() }).optional() });
+  const isUnseen = (name: string): boolean =>
+    name.startsWith(`${customer}+`) && !origins.some((hash) => name === `${customer}+${hash}.json`);
+  const marks: string[] = [];
+  for (const folder of [`${folders.shop}/waiting`, `${folders.shop}/invoices`])
+    for (const name of (await documents.list(folder)).filter(isUnseen)) {
+      const document = `${folder}/${name}`;
+      const contents = await documents.read(document);
+      if (contents === undefined) continue;
+      // A damaged document may be a payment too.
+      const { at, order } = parseJsonDocument(contents, schema) ?? {};
+      if (order?.type === 'end' || order?.type === 'refund') continue;
+      marks.push(at === undefined ? document : `${at} ${document}`);
+    }
+  return marks;
+}
+
+/** Whether a document is an invoice that the office has stored without personal text, because it knew of the erasure. */
+export function isAfterErasure(contents: Buffer | undefined): boolean {
+  return parseJsonDocument(contents, z.object({ isAfterErasure: z.literal(true) })) !== undefined;
 }
 
 async function remove(documents: Documents, folder: string, isErased: (name: string) => boolean): Promise<void> {
