@@ -9,14 +9,18 @@ import { addLicenseCommands } from './license-commands.ts';
 import { addOfficeCommands } from './office-commands.ts';
 import { joinRepeatedLists } from './options.ts';
 import { addReportCommands } from './report-commands.ts';
+import { addSalesCommands } from './sales-commands.ts';
 import { addSeatCommands } from './seat-commands.ts';
 import { addServerCommands } from './server-commands.ts';
 import { addSlurmCommands } from './slurm-commands.ts';
+import { addStatementCommands } from './statement-commands.ts';
 import { doubtsAboutNames } from './typed-names.ts';
 import { addUserCommands } from './user-commands.ts';
 
 const allCommands = [
   addLicenseCommands,
+  addSalesCommands,
+  addStatementCommands,
   addOfficeCommands,
   addHostingCommands,
   addServerCommands,
