@@ -179,6 +179,73 @@ describe.skipIf(!hasGit || process.platform === 'win32')('secrets in a project',
     expect(await project.offered('clone')).toEqual([]);
   });
 
+  it.for<{ layout: string; files: Record<string, string>; isGitFirst: boolean }>([
+    { layout: 'a package in a repository', files: { 'package.json': manifest() }, isGitFirst: true },
+    { layout: 'a package whose repository comes later', files: { 'package.json': manifest() }, isGitFirst: false },
+    { layout: 'a repository without a package', files: {}, isGitFirst: true },
+  ])('ignores the vendor key and the secret during a stash and in a clone of $layout', async (layout) => {
+    await using project = await makeProject({ ...layout.files, notes: '' });
+    const office = ['--office', project.at('office')];
+    if (layout.isGitFirst) await project.git('init');
+    await project.succeeds('keygen', '-o', project.at('keys'));
+    await project.succeeds('office', 'init', '--vendor', 'acme', ...office);
+    await project.succeeds('sell', 'ann', ...sale, ...office);
+    await project.git('init');
+    await project.git('add', 'notes', ...Object.keys(layout.files));
+    await project.git('commit', '-m', 'Begin');
+
+    await project.git('stash', '-u');
+    await readSigningKey(project.at('keys/vendor.key'));
+    expect(await project.offered()).toEqual([]);
+    if ('package.json' in layout.files) expect(await project.packed()).toEqual(['notes', 'package.json']);
+    await project.git('stash', 'pop');
+
+    await commitAll(project.path);
+    await project.git('clone', '.', 'clone');
+    for (const name of ['keys/vendor.key', 'office/office.secret']) project.write(`clone/${name}`, 'secret');
+    expect(await project.offered('clone')).toEqual([]);
+  });
+
+  it("restores the rules for clones in the package's .gitignore when the secrets are used", async () => {
+    await using project = await makeRepository({ 'package.json': manifest() });
+    const office = ['--office', project.at('office')];
+    await project.succeeds('keygen', '-o', project.at('keys'));
+    await project.succeeds('office', 'init', '--vendor', 'acme', ...office);
+    await project.succeeds('sell', 'ann', ...sale, ...office);
+    project.write('.gitignore', 'node_modules\n');
+    for (const _ of [1, 2]) {
+      await readSigningKey(project.at('keys/vendor.key'));
+      await project.succeeds('customers', ...office);
+    }
+    const rules = readFileSync(project.at('.gitignore'), 'utf8').match(/^(?:node_modules|.*\.key|.*\.secret)$/gm);
+    expect(rules).toEqual(['node_modules', '/keys/vendor.key', '/office/office.secret']);
+  });
+
+  it("protects a secret beside the package's .gitignore that lic has created for clones", async () => {
+    await using project = await makeRepository({ 'package.json': manifest() });
+    await project.succeeds('keygen', '-o', project.at('keys'));
+    await project.secret('x.secret');
+    await project.git('stash', '-u');
+    expect([await project.offered(), await project.packed()]).toEqual([[], ['package.json']]);
+  });
+
+  it('adds no rule for clones for a key in an ignored directory', async () => {
+    await using project = await makeRepository({ '.gitignore': 'keys/\n' });
+    await project.succeeds('keygen', '-o', project.at('keys'));
+    expect(readFileSync(project.at('.gitignore'), 'utf8')).toBe('keys/\n');
+  });
+
+  it("ignores the office's secret in a clone of a repository that was created just before the office", async () => {
+    await using project = await makeProject();
+    await project.git('init');
+    await project.succeeds('office', 'init', '--vendor', 'acme', '--office', project.path);
+    await project.succeeds('sell', 'ann', ...sale, '--office', project.path);
+    await commitAll(project.path);
+    await project.git('clone', '.', 'clone');
+    project.write('clone/office.secret', 'secret');
+    expect(await project.offered('clone')).toEqual([]);
+  });
+
   it("ignores the office's secret in clones of a later repository, before and after they get its .gitignore", async () => {
     await using project = await makeProject();
     const sell = [...sale, '--office', project.at('office')];

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
 import { type LicenseSigner, schemeFor } from '@lic/core';
-import { ignoreSecret, whySecretIsExposed } from '@lic/runtime/internal/files';
+import { ignoreInClones, ignoreSecret, whySecretIsExposed } from '@lic/runtime/internal/files';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
 import { printError, style } from '../output/print.ts';
@@ -25,6 +25,7 @@ export async function readSigningKey(path: string): Promise<LicenseSigner> {
   const pem = isProtected(text) ? await openProtectedKey(text, await passphraseFor(path)) : text;
   const { publicKey, privateKeyPem } = await privateKeyIn(path, pem);
   await ignoreSecret(path);
+  await ignoreInClones(path);
   await warnOfExposure(path);
   return { publicKey, sign: (message) => schemeFor(publicKey).sign(privateKeyPem, message) };
 }

@@ -2,6 +2,7 @@ import { licenseHash, parseLicense, parseTerms } from '@lic/core';
 import { hostFactHashes, needsSharedLog, sharedAddresses, signLicenseWith } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { ignoreInClones } from '@lic/runtime/internal/files';
 import { replaceFile } from '../../files/replace-file.ts';
 import {
   isKeyFile,
@@ -30,6 +31,7 @@ export async function keygen(options: {
   const ask = options.passphrase === true ? newPassphrase : undefined;
   const present = await presentVendorKey(options.out, options.alg, ask);
   const { path, publicKeyPath, publicKey } = present ?? (await makeVendorKey(options.out, options.alg, ask));
+  await ignoreInClones(path, { isNew: present === undefined });
   const changed = present === undefined;
   if (ask === undefined && process.env['LIC_KEY_PASSPHRASE'])
     printError('Note: The private key has no passphrase. LIC_KEY_PASSPHRASE is used only with --passphrase.');

@@ -9,7 +9,7 @@ export { packageRootOf } from '../node/secrets/exposure.ts';
 export { appendRules, selfRule } from '../node/secrets/ignore-file.ts';
 export { assertKeepsFilesPrivate } from '../node/secrets/private-modes.ts';
 export {
-  ignoreFromPackageRoot,
+  ignoreInClones,
   ignoreSecret,
   protectSecret,
   whySecretIsExposed,

@@ -1,12 +1,13 @@
 // An office's `.gitignore`. Clones need it in the first commit, but `git stash -u` takes it until then. So it ignores
 // itself only while nothing else would protect the secret during a stash: before there is a repository with an
-// `info/exclude`, and in an npm package, since npm does not read that file.
+// `info/exclude`, and in an npm package, since npm does not read that file. There, clones get the rule from the
+// package's `.gitignore`.
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   appendRules,
-  ignoreFromPackageRoot,
+  ignoreInClones,
   ignoreSecret,
   isTracked,
   packageRootOf,
@@ -42,6 +43,7 @@ export async function ignoreOfficeSecrets(office: string): Promise<void> {
   const secret = join(office, secretName);
   if (existsSync(secret)) await keepRulesOutOfStash(secret);
   await ignoreSecret(secret, cloneStart);
+  if (existsSync(secret) && isInPackage(office) && !committed.has(office)) await ignoreInClones(secret);
 }
 
 /** Makes git and npm ignore an existing secret, inside or outside its office. It never throws. */
@@ -67,7 +69,7 @@ export async function keepRulesOutOfStash(secret: string): Promise<void> {
   }
   // The directory may be read-only or full. The next use of the secret tries again.
   await appendRules(join(office, ignoreName), [selfRule])
-    .then(() => ignoreFromPackageRoot(secret))
+    .then(() => ignoreInClones(secret, { isNew: true }))
     .catch(() => {});
 }
 

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, relative, sep } from 'node:path';
-import { readIgnoreFile } from './ignore-file.ts';
+import { hasOnlySecretRules, readIgnoreFile } from './ignore-file.ts';
 import { excludes, listingOf } from './patterns.ts';
 import { askGit, isTracked, withAncestors, workTreeOf } from './work-tree.ts';
 
@@ -46,8 +46,8 @@ async function survivesStash(directory: string, ignoreFile: string, name: string
   const text = await readIgnoreFile(join(directory, ignoreFile));
   if (await isTracked(directory, ignoreFile))
     return excludes((await askGit(directory, ['cat-file', 'blob', `HEAD:./${ignoreFile}`])) ?? '', name);
-  // A missing or empty `.gitignore` gets the rule that ignores it.
-  if (ignoreFile === '.gitignore' && (!text || excludes(text, ignoreFile))) return true;
+  // A `.gitignore` without rules of the user gets the rule that ignores it.
+  if (ignoreFile === '.gitignore' && (!text || hasOnlySecretRules(text) || excludes(text, ignoreFile))) return true;
   return (await askGit(directory, ['check-ignore', ignoreFile])) !== undefined;
 }
 

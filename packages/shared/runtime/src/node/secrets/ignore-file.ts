@@ -15,6 +15,17 @@ export async function readIgnoreFile(path: string): Promise<string | undefined> 
   return found.isFile() ? readFile(path, 'utf8').catch(() => '') : '';
 }
 
+/** Whether an ignore file has each of these lines. */
+export async function hasRules(path: string, rules: readonly string[]): Promise<boolean> {
+  const lines = ((await readIgnoreFile(path)) ?? '').split(/\r?\n/);
+  return rules.every((rule) => lines.includes(rule));
+}
+
+/** Whether the text has nothing but what {@link appendRules} wrote for secrets: a rule for each, and one for its drafts. */
+export function hasOnlySecretRules(text: string): boolean {
+  return /^(?:\n# Secrets of lic\n\/.*\n\/.*\.\*new\n)*$/.test(text);
+}
+
 /** Appends rules durably. A missing file is created, and begins with `start`. Never writes through a link. */
 export async function appendRules(path: string, rules: readonly string[], start = ''): Promise<void> {
   const { O_APPEND, O_NOFOLLOW, O_NONBLOCK, O_WRONLY } = constants;

@@ -3,15 +3,16 @@
 // which holds while a user's `.gitignore` is stashed.
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { errorMessage, LicError } from '@lic/interfaces';
 import type { BusyFileOptions } from '@lic/interfaces/internal';
 import { replaceFileWith } from '../files.ts';
 import { type Exposure, exposureOf, packageRootOf } from './exposure.ts';
-import { appendRules, readIgnoreFile, selfRule } from './ignore-file.ts';
+import { appendRules, hasOnlySecretRules, hasRules, readIgnoreFile, selfRule } from './ignore-file.ts';
 import { excludes, literal } from './patterns.ts';
 import { assertKeepsFilesPrivate } from './private-modes.ts';
-import { askGit, excludeFileOf, isTracked, workTreeOf } from './work-tree.ts';
+import { askGit, excludeFileOf, isTracked, withAncestors, workTreeOf } from './work-tree.ts';
 
 const stickyBit = 0o1000;
 
@@ -66,13 +67,24 @@ export async function ignoreSecret(path: string, start?: string): Promise<void> 
   }
 }
 
-/** Adds a secret's rules to the `.gitignore` of the package above it, if there is one, so that clones get them. */
-export async function ignoreFromPackageRoot(path: string): Promise<void> {
-  const place = placeOf(path);
-  const root = place && packageRootOf(place.directory);
-  if (place === undefined || root === undefined || root === place.directory) return;
-  const gitignore = join(root, '.gitignore');
-  if (await readIgnoreFile(gitignore)) await appendRules(gitignore, rulesFrom(root, place));
+/**
+ * For a secret that users copy into clones by hand. If the `.gitignore` beside it ignores itself, clones lack that file,
+ * so the rules also go into the one at the root of the package or repository, which git commits. It never throws.
+ */
+export async function ignoreInClones(path: string, { isNew = false }: { isNew?: boolean } = {}): Promise<void> {
+  try {
+    const place = placeOf(path);
+    const root = place && projectRootOf(place.directory);
+    if (place === undefined || root === undefined || root === place.directory) return;
+    if (!excludes((await readIgnoreFile(join(place.directory, '.gitignore'))) ?? '', '.gitignore')) return;
+    const gitignore = join(root, '.gitignore');
+    const rules = rulesFrom(root, place);
+    if ((await hasRules(gitignore, rules)) || (await isTracked(place.directory, '.gitignore'))) return;
+    const isDirectoryIgnored = (await askGit(root, ['check-ignore', place.directory])) !== undefined;
+    if (!isDirectoryIgnored && (isNew || !(await hasStash(root)))) await appendRules(gitignore, rules);
+  } catch {
+    // The root may be read-only, full or somebody else's. The next use of the secret tries again.
+  }
 }
 
 /** Why git or npm can take an existing secret in spite of {@link ignoreSecret}, and what to do. Undefined if neither can. */
@@ -92,14 +104,23 @@ function isInProject(directory: string): boolean {
   return workTreeOf(directory) !== undefined || packageRootOf(directory) !== undefined;
 }
 
+/** The root of the innermost package or repository. A repository of a whole home directory is no project. */
+function projectRootOf(directory: string): string | undefined {
+  const roots = [packageRootOf(directory), workTreeOf(directory)?.root];
+  return withAncestors(directory).find((one) => roots.includes(one) && one !== homedir());
+}
+
 async function mayAddRules({ directory, name }: Place): Promise<boolean> {
   const text = await readIgnoreFile(join(directory, '.gitignore'));
   if (text !== undefined && excludes(text, name)) return true;
   if (await isTracked(directory, name)) return false;
   const exclusion = await exclusionOf({ directory, name });
-  if (exclusion?.isPresent !== true) return true;
-  // The rule may be in a stash, and adding it again would make `git stash pop` fail.
-  return (await askGit(directory, ['rev-parse', '--verify', 'refs/stash'])) === undefined;
+  return exclusion?.isPresent !== true || !(await hasStash(directory));
+}
+
+/** A missing rule may be in a stash, and adding it again would make `git stash pop` fail. */
+async function hasStash(directory: string): Promise<boolean> {
+  return (await askGit(directory, ['rev-parse', '--verify', 'refs/stash'])) !== undefined;
 }
 
 async function addRules(place: Place, start?: string): Promise<void> {
@@ -117,7 +138,12 @@ async function addRules(place: Place, start?: string): Promise<void> {
   const gitignore = join(directory, '.gitignore');
   const gitText = await readIgnoreFile(gitignore);
   if (!gitText) await appendRules(gitignore, rulesFor('', name), start ?? (await startFor(place)));
-  else if (!excludes(gitText, name)) await appendRules(gitignore, rulesFor('', name));
+  else if (!excludes(gitText, name)) {
+    // A file that lic has created for clones now has to survive a stash, like one that it creates for this secret.
+    const isOwn = hasOnlySecretRules(gitText) && !(await isTracked(directory, '.gitignore'));
+    const mustHide = isOwn && (await startFor(place)) === selfRule;
+    await appendRules(gitignore, [...(mustHide ? [selfRule] : []), ...rulesFor('', name)]);
+  }
 
   // An `.npmignore` switches off the `.gitignore` beside it, so none is ever created.
   const npmignore = join(directory, '.npmignore');
@@ -154,8 +180,7 @@ async function exclusionOf(place: Place): Promise<Exclusion | undefined> {
   if (tree === undefined) return undefined;
   const rules = rulesFrom(tree.root, place);
   const file = excludeFileOf(tree);
-  const lines = ((await readIgnoreFile(file)) ?? '').split(/\r?\n/);
-  return { file, rules, isPresent: rules.every((rule) => lines.includes(rule)) };
+  return { file, rules, isPresent: await hasRules(file, rules) };
 }
 
 function reasonFor(exposure: Exposure, name: string): string {
