@@ -74,6 +74,13 @@ describe('a journal that was edited in place in a large office', { tags: 'slow' 
     expect(await found({ customers: [], mentioning: [key] })).toEqual([fillers[1], last]);
   });
 
+  it('is listed if its directory did not show its arrival, as on FAT under Windows', async () => {
+    await editLast('');
+    const table = directory.at('.lic/index/ff-v3');
+    writeFileSync(table, `0\t${readFileSync(table, 'utf8').split('\t').at(-1)}`);
+    expect(await stampOfLast()).toBeDefined();
+  });
+
   it('is reported if it is damaged', async () => {
     await editLast('not JSON\n');
     expect(await command().damage()).toMatchObject([{ details: { customer: last } }]);

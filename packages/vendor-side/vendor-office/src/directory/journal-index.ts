@@ -94,7 +94,11 @@ export class JournalIndex {
    */
   async auditAll(): Promise<boolean> {
     if (this.#isServing() || this.#runtime.monotonic() < this.#nextFullAuditAtMs) return false;
-    for (const shard of await this.#files.shards()) await this.#auditShard(shard);
+    for (const shard of await this.#files.shards()) {
+      // On FAT under Windows, a new file does not change its directory's stamp.
+      const isComplete = (await this.#auditShard(shard)) === (await this.#files.journalsIn(shard)).length;
+      if (!isComplete) await this.#update(shard, (await this.#rows(shard)).toString());
+    }
     this.#nextFullAuditAtMs = this.#runtime.monotonic() + auditEveryMs;
     this.#nextAuditAtMs = this.#nextFullAuditAtMs;
     return true;
