@@ -1,6 +1,6 @@
-"""Runs a command in a private network namespace whose loopback has a round trip time.
+"""Runs a command in a private network namespace whose loopback has a round trip time, and may lose packets.
 
-Usage: unshare --net python3 delay.py ROUND_TRIP_MS COMMAND...
+Usage: unshare --net python3 delay.py ROUND_TRIP_MS LOSS_PERCENT COMMAND...
 
 Each packet is held for half of the round trip, as by netem, which not every kernel has. Unlike a proxy, this also delays
 the TCP handshake, a refusal and a reset, and keeps the source port, by which servers recognize a direct link.
@@ -10,6 +10,7 @@ import collections
 import fcntl
 import os
 import pathlib
+import random
 import select
 import struct
 import subprocess
@@ -44,8 +45,9 @@ def divert_loopback() -> int:
 
 def main() -> int:
     delay = float(sys.argv[1]) / 2 / 1000
+    loss = float(sys.argv[2]) / 100
     device = divert_loopback()
-    child = subprocess.Popen(sys.argv[2:])
+    child = subprocess.Popen(sys.argv[3:])
     ended = os.pidfd_open(child.pid)
     packets: collections.deque[tuple[float, bytes]] = collections.deque()
     while True:
@@ -54,7 +56,9 @@ def main() -> int:
         if ended in readable:
             return child.wait()
         if device in readable:
-            packets.append((time.monotonic() + delay, os.read(device, 65536)))
+            packet = os.read(device, 65536)
+            if random.random() >= loss:
+                packets.append((time.monotonic() + delay, packet))
         while packets and packets[0][0] <= time.monotonic():
             os.write(device, packets.popleft()[1])
 

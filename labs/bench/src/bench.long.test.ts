@@ -7,10 +7,12 @@ import { whyNoDelay } from './failover/between-regions.ts';
 import { parts } from './parts.ts';
 
 const needEtcd = ['throughput', 'on-etcd', 'kills', 'regions', 'freezes'];
+const needDelay = ['regions', 'packet-loss'];
 
 it.for(Object.keys(parts))('the part %s runs, and prints figures', { timeout: 300_000 }, async (part, { skip }) => {
   const missing =
-    (needEtcd.includes(part) ? whyNoLocalCluster() : undefined) ?? (part === 'regions' ? whyNoDelay() : undefined);
+    (needEtcd.includes(part) ? whyNoLocalCluster() : undefined) ??
+    (needDelay.includes(part) ? whyNoDelay() : undefined);
   skip(missing !== undefined, missing);
   skip(part === 'hosting-failover' && whyNoHostingCluster !== undefined, whyNoHostingCluster);
   await using bench = new RunningProcess(process.execPath, labProgram('bench', 'main'), '--tiny', '--only', part);

@@ -1,7 +1,7 @@
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
-import { quantile, shownMs } from '@lic/support/quantiles';
+import { quantile, shownMs, spread } from '@lic/support/quantiles';
 import { startTriad } from './build.ts';
 import { clientFeature, measureClients } from './clients/client-costs.ts';
 import { measureWorkers } from './clients/many-workers.ts';
@@ -11,7 +11,7 @@ import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
 import { ThreeProcesses } from './contenders/three-processes.ts';
 import { triadContender } from './contenders/triad.ts';
-import { measureBetweenRegions, whyNoDelay } from './failover/between-regions.ts';
+import { countElectionsUnderLoss, lossyLink, measureBetweenRegions, whyNoDelay } from './failover/between-regions.ts';
 import { measureFailovers, measureFreezes } from './failover/failovers.ts';
 import { measureHandovers } from './failover/handovers.ts';
 import { etcdDefaults, loopback, regions, tunings } from './failover/networks.ts';
@@ -83,6 +83,12 @@ export const parts: Readonly<Record<string, Part>> = {
     const missing = whyNoDelay();
     if (missing === undefined) reportFailovers(regions, await measureBetweenRegions(rounds), report);
     else report.note(`regions      left out: ${missing}`);
+  },
+  'packet-loss': async ({ lossSeconds }, report) => {
+    const missing = whyNoDelay();
+    if (missing !== undefined) return report.note(`packet-loss  left out: ${missing}`);
+    const what = `elections in ${lossSeconds} s with ${lossyLink.lossPercent} % packet loss`;
+    report.compare({ what }, spread([await countElectionsUnderLoss(lossSeconds)]), { atMost: 0 });
   },
   freezes: async ({ freezes }, report) => {
     for (const tuning of tunings) reportFreezes(tuning, await measureFreezes(tuning, freezes), report);

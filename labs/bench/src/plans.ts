@@ -22,6 +22,7 @@ export interface Plan {
   readonly kills: number;
   readonly freezes: number;
   readonly regions: FailoverPlan;
+  readonly lossSeconds: number;
   readonly handovers: number;
   /** `cpu` adds two minutes for each transport, and its goal is meant for 20 000 clients. */
   readonly idle: { readonly clients: number; readonly cpu: boolean };
@@ -49,7 +50,8 @@ const full: Plan = {
   seconds: 3,
   kills: 100,
   freezes: 30,
-  regions: { kills: 30, freezes: 10 },
+  regions: { kills: 32, freezes: 12 },
+  lossSeconds: 600,
   handovers: 30,
   idle: { clients: 20_000, cpu: true },
   sizing: { clients: 3_000, periodMs: 15_000 },
@@ -86,7 +88,8 @@ const quick: Plan = {
   seconds: 1,
   kills: 20,
   freezes: 5,
-  regions: { kills: 11, freezes: 5 },
+  regions: { kills: 12, freezes: 8 },
+  lossSeconds: 60,
   handovers: 5,
   idle: { clients: 2_000, cpu: false },
   peakLoads: parseLoads('tcp:1000,tls:400'),
@@ -123,7 +126,8 @@ const tiny: Plan = {
   seconds: 0.1,
   kills: 2,
   freezes: 1,
-  regions: { kills: 1, freezes: 1 },
+  regions: { kills: 2, freezes: 2 },
+  lossSeconds: 1,
   handovers: 1,
   idle: { clients: 20, cpu: false },
   sizing: { clients: 20, periodMs: 100 },

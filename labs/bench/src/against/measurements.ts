@@ -2,8 +2,10 @@ import { sleep } from '@lic/support/waiting';
 import { type Build, builtModule, startTriad } from '../build.ts';
 import type { Transport } from '../contenders/contender.ts';
 import { triadContender } from '../contenders/triad.ts';
-import { cutSilently, handOver } from '../failover/handovers.ts';
-import { killLeader, warmUpMs } from '../failover/kills.ts';
+import { addressOrderOf } from '../failover/address-order.ts';
+import { measureBuildBetweenRegions } from '../failover/between-regions.ts';
+import { handOver } from '../failover/handovers.ts';
+import { freezeLeader, killLeader, warmUpMs } from '../failover/lost-leader.ts';
 import { firstCheckoutMs, withoutPrimary, withUnreachablePrimary } from '../jobs/first-checkouts.ts';
 import { importCpuMs } from '../jobs/import-cost.ts';
 import { costOfJob } from '../jobs/short-jobs.ts';
@@ -36,11 +38,30 @@ export const measurements: Readonly<Record<string, Measure>> = {
     await sleep(warmUpMs);
     yield [];
     for (let round = 0; round < 15 * length; round++) {
-      const value = await killLeader(triad, build);
+      const value = await killLeader(triad, build, addressOrderOf(round));
       // The restart of the server must not fall into the other build's round.
       await triad.healthyLeader();
       await sleep(warmUpMs);
       yield [{ what: 'kill -9 → next checkout', transport: 'tls', unit: 'ms', value }];
+    }
+  },
+  // Each turn has its own process, because only a new process can enter the delayed network.
+  async *regions({ directory }, length) {
+    const faults = [
+      ['kills', 'kill -9'],
+      ['freezes', 'silent cut'],
+    ] as const;
+    for (let turn = 0; turn < 5 * length; turn++) {
+      const all = await measureBuildBetweenRegions(directory, { kills: 2, freezes: 2 });
+      yield all.flatMap((failovers) =>
+        faults.flatMap(([fault, name]) =>
+          failovers[fault].map((value, round) => ({
+            what: `regions: ${name}, addresses ${addressOrderOf(round)}`,
+            unit: 'ms',
+            value,
+          })),
+        ),
+      );
     }
   },
   async *handovers(build, length) {
@@ -55,7 +76,7 @@ export const measurements: Readonly<Record<string, Measure>> = {
           value: (await handOver(triad, build)).waitMs,
         },
       ];
-      const value = await cutSilently(triad, build);
+      const value = await freezeLeader(triad, build, addressOrderOf(round));
       await triad.healthyLeader();
       yield [{ what: 'silent cut → next command', transport: 'tls', unit: 'ms', value }];
     }

@@ -1,6 +1,7 @@
 import type { Client, Grant } from '@lic/client';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import { ownBuild } from '../build.ts';
+import type { AddressOrder } from '../failover/address-order.ts';
 import type { Contender, ContenderClient, Transport } from './contender.ts';
 
 /** `tls` for a triad that has TLS, else `tcp`. */
@@ -14,9 +15,11 @@ export function triadClient(
   user: string,
   transport: Transport = streamTransport(triad),
   build = ownBuild,
+  order: AddressOrder = 'by rank',
 ): Client {
+  const addresses = triad.addresses(transport);
   return build.createClient({
-    servers: triad.addresses(transport),
+    servers: order === 'reversed' ? addresses.toReversed() : addresses,
     transports: [transport === 'ws' ? build.ws() : build.tcp()],
     vendorKey: triad.vendorKey,
     identity: { user, host: 'bench' },
@@ -25,13 +28,18 @@ export function triadClient(
 }
 
 /** Clients that alternate checkouts and checkins. Each is one command. */
-export function triadContender(triad: TriadUnderTest, transport: Transport, build = ownBuild): Contender {
+export function triadContender(
+  triad: TriadUnderTest,
+  transport: Transport,
+  build = ownBuild,
+  order?: AddressOrder,
+): Contender {
   let clients = 0;
   return {
     name: 'triad',
     transport,
     connect: async (): Promise<ContenderClient> => {
-      const client = triadClient(triad, `${transport}-${++clients}`, transport, build);
+      const client = triadClient(triad, `${transport}-${++clients}`, transport, build, order);
       // Opens the session before the measurement starts.
       await client.withLicense('compare', () => {});
       let grant: Grant | undefined;

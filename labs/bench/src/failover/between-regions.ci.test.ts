@@ -28,9 +28,20 @@ it('a connection and a refusal take a round trip, a close takes half of it, and 
   skip(missing !== undefined, missing);
   const { stdout } = await execFileAsync(
     'unshare',
-    withDelay(50, process.execPath, '--input-type=module', '-e', program),
+    withDelay({ roundTripMs: 50 }, process.execPath, '--input-type=module', '-e', program),
   );
   const { connectMs, closeMs, refusalMs, isSamePort } = JSON.parse(stdout);
   expect(Math.min(connectMs, refusalMs, 2 * closeMs)).toBeGreaterThanOrEqual(50);
   expect(isSamePort).toBe(true);
+});
+
+it('a link that loses every packet refuses no connection', async ({ skip }) => {
+  const missing = whyNoDelay();
+  skip(missing !== undefined, missing);
+  const dial = `
+    const socket = require('node:net').connect({ port: 7411, host: '127.0.0.1', timeout: 100 });
+    socket.on('error', ({ code }) => console.log(code));
+    socket.on('timeout', () => { console.log('silence'); socket.destroy(); });`;
+  const link = { roundTripMs: 0, lossPercent: 100 };
+  expect((await execFileAsync('unshare', withDelay(link, process.execPath, '-e', dial))).stdout).toBe('silence\n');
 });

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
-import { startTriad } from '../build.ts';
+import { type Build, ownBuild, startTriad } from '../build.ts';
+import { type AddressOrder, addressOrderOf } from './address-order.ts';
 import { healthyEtcd, loseEtcdLeader } from './etcd-failover.ts';
-import { cutSilently } from './handovers.ts';
-import { killLeader, warmUpMs } from './kills.ts';
+import { freezeLeader, killLeader, warmUpMs } from './lost-leader.ts';
 import type { Network, Tuning } from './networks.ts';
 
 /** How often each contender's leader is killed and frozen. */
@@ -13,7 +13,7 @@ export interface FailoverPlan {
   readonly freezes: number;
 }
 
-/** The time from each loss of one contender's leader to its next command, ms. */
+/** The time from each loss of one contender's leader to its next command, ms, by round. See `addressOrderOf`. */
 export interface Failovers {
   readonly of: 'triad' | 'etcd';
   readonly transport?: 'tls' | 'tcp';
@@ -23,7 +23,7 @@ export interface Failovers {
 
 interface FailoverContender extends AsyncDisposable {
   readonly failovers: Failovers;
-  readonly lose: Readonly<Record<keyof FailoverPlan, () => Promise<number>>>;
+  readonly lose: Readonly<Record<keyof FailoverPlan, (order: AddressOrder) => Promise<number>>>;
   healthy(): Promise<unknown>;
 }
 
@@ -47,6 +47,16 @@ export async function measureFailovers(network: Network, plan: FailoverPlan): Pr
   }
 }
 
+/** Kills and then freezes the leader of one build, without etcd. The process must already be in `network`. */
+export async function measureFailoversOf(
+  build: Build,
+  network: Network,
+  plan: FailoverPlan,
+): Promise<readonly Failovers[]> {
+  await using triad = await triadOf('tls', network, build);
+  return await loseLeaders([triad], plan);
+}
+
 /** Freezes the leaders of this build and of etcd in turns, with the given timeouts. */
 export async function measureFreezes(tuning: Tuning, freezes: number): Promise<readonly Failovers[]> {
   await using etcd = await etcdOn(tuning);
@@ -60,7 +70,7 @@ async function loseLeaders(contenders: readonly FailoverContender[], plan: Failo
     for (let round = 0; round < plan[fault]; round++) {
       if (fault === 'kills' || round === 0) await sleep(warmUpMs);
       for (const contender of contenders) {
-        contender.failovers[fault].push(await contender.lose[fault]());
+        contender.failovers[fault].push(await contender.lose[fault](addressOrderOf(round)));
         await contender.healthy();
         await sleep(settleMs);
       }
@@ -68,14 +78,14 @@ async function loseLeaders(contenders: readonly FailoverContender[], plan: Failo
   return contenders.map(({ failovers }) => failovers);
 }
 
-async function triadOf(transport: 'tls' | 'tcp', { profile }: Tuning): Promise<FailoverContender> {
-  const triad = await startTriad(undefined, {
+async function triadOf(transport: 'tls' | 'tcp', { profile }: Tuning, build = ownBuild): Promise<FailoverContender> {
+  const triad = await startTriad(build, {
     ...(transport === 'tls' && { scheme: 'tls' }),
     settings: [`profile=${profile}`],
   });
   return {
     failovers: { of: 'triad', transport, kills: [], freezes: [] },
-    lose: { kills: () => killLeader(triad), freezes: () => cutSilently(triad) },
+    lose: { kills: (order) => killLeader(triad, build, order), freezes: (order) => freezeLeader(triad, build, order) },
     healthy: () => triad.healthyLeader(),
     [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose](),
   };

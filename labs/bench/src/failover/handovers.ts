@@ -7,19 +7,6 @@ import { streamTransport } from '../contenders/triad.ts';
 import type { Report } from '../report/report.ts';
 import { ProbeClient } from './probe-client.ts';
 
-/** Pauses the leader. Its connections stay open, so only timeouts detect the loss. */
-export async function cutSilently(triad: TriadUnderTest, build = ownBuild): Promise<number> {
-  const leader = await triad.healthyLeader();
-  await using client = await ProbeClient.start(triad, build);
-  await client.answeredAfter(performance.now());
-  triad.pauseServer(leader);
-  const cutMs = performance.now();
-  const answeredMs = await client.answeredAfter(cutMs);
-  triad.resumeServer(leader);
-  // The command that was in flight at the cut may have been answered just before it took effect.
-  return Math.max(client.longestWaitMs(cutMs), answeredMs - cutMs);
-}
-
 /** Runs `lic transfer`. Returns the longest wait and the refusals of a client that sends requests throughout. */
 export async function handOver(
   triad: TriadUnderTest,

@@ -2,6 +2,7 @@ import { errorCode } from '@lic/interfaces';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import type { Build } from '../build.ts';
 import { streamTransport, triadContender } from '../contenders/triad.ts';
+import type { AddressOrder } from './address-order.ts';
 
 /** A command as its client saw it. */
 interface Request {
@@ -16,18 +17,18 @@ export class ProbeClient implements AsyncDisposable {
   #isOver = false;
   #loop: Promise<void> = Promise.resolve();
 
-  static async start(triad: TriadUnderTest, build: Build): Promise<ProbeClient> {
+  static async start(triad: TriadUnderTest, build: Build, order?: AddressOrder): Promise<ProbeClient> {
     const probe = new ProbeClient();
-    const client = await triadContender(triad, streamTransport(triad), build).connect();
+    const client = await triadContender(triad, streamTransport(triad), build, order).connect();
     probe.#loop = probe.#run(client.commit).finally(client.close);
     return probe;
   }
 
-  /** The longest latency of the commands that ended after `sinceMs`. */
+  /** The longest time after `sinceMs` for which a command was unanswered. */
   longestWaitMs(sinceMs: number): number {
     const lengths = this.#requests
       .filter(({ endedMs }) => endedMs >= sinceMs)
-      .map((each) => each.endedMs - each.startedMs);
+      .map((each) => each.endedMs - Math.max(each.startedMs, sinceMs));
     return Math.max(...lengths);
   }
 

@@ -1,5 +1,6 @@
 import { spread } from '@lic/support/quantiles';
 import type { Goal, Report } from '../report/report.ts';
+import { type AddressOrder, addressOrderOf, addressOrders } from './address-order.ts';
 import type { FailoverPlan, Failovers } from './failovers.ts';
 import { equalTuning, loopback, type Network, type Tuning } from './networks.ts';
 
@@ -25,6 +26,14 @@ export function reportFreezes(tuning: Tuning, all: readonly Failovers[], report:
 /** The goals after a kill, as shares of etcd's time. */
 const shareOfEtcd = { median: 1 / 2, worst: 2 / 3 } as const;
 
+/** The goals between regions, ms. They hold for either order of addresses. */
+const regionsGoalsMs = { kills: 450, freezes: 900 } as const;
+
+/** The samples of the rounds in which the client listed the servers in `order`. */
+function samplesWith(order: AddressOrder, samples: readonly number[]): number[] {
+  return samples.filter((_, round) => addressOrderOf(round) === order);
+}
+
 /** Adds the times of all contenders to the report, and compares this build with its goals. */
 export function reportFailovers(network: Network, all: readonly Failovers[], report: Report): void {
   for (const fault of ['kills', 'freezes'] as const)
@@ -45,10 +54,16 @@ export function reportFailovers(network: Network, all: readonly Failovers[], rep
       report.compare({ what: `${what}${where}`, transport, unit }, spread([value]), goal);
     compare('kill -9 → next checkout ÷ etcd, median', own.median / etcd.median, { atMost: shareOfEtcd.median });
     compare('kill -9 → next checkout ÷ etcd, worst', own.max / etcd.max, { atMost: shareOfEtcd.worst });
-    const freezeGoal = network === loopback ? { below: 1_000 } : { atMost: 1_500 };
-    compare('silent cut → next command, median', spread(freezes).median, freezeGoal, 'ms');
-    if (network !== loopback) continue;
-    compare('kill -9 → next checkout, median', own.median, { atMost: 100 }, 'ms');
-    compare('kill -9 → next checkout, worst', own.max, { atMost: 300 }, 'ms');
+    if (network === loopback) {
+      compare('silent cut → next command, median', spread(freezes).median, { below: 1_000 }, 'ms');
+      compare('kill -9 → next checkout, median', own.median, { atMost: 100 }, 'ms');
+      compare('kill -9 → next checkout, worst', own.max, { atMost: 300 }, 'ms');
+      continue;
+    }
+    for (const order of addressOrders) {
+      const median = (samples: readonly number[]): number => spread(samplesWith(order, samples)).median;
+      compare(`kill -9, addresses ${order}, median`, median(kills), { atMost: regionsGoalsMs.kills }, 'ms');
+      compare(`silent cut, addresses ${order}, median`, median(freezes), { atMost: regionsGoalsMs.freezes }, 'ms');
+    }
   }
 }

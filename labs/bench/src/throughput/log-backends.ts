@@ -6,7 +6,7 @@ import { startTriad } from '../build.ts';
 import type { Contender } from '../contenders/contender.ts';
 import { etcdContender } from '../contenders/etcd.ts';
 import { triadContender } from '../contenders/triad.ts';
-import { killLeader } from '../failover/kills.ts';
+import { killLeader } from '../failover/lost-leader.ts';
 import type { Report } from '../report/report.ts';
 import { closedLoop } from './loads.ts';
 
