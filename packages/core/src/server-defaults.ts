@@ -8,7 +8,12 @@ export const defaultTiming: ConsensusTiming = { roundMs: 100, electionTimeoutMin
 /** The timings that the key `profile` names. */
 export const timingProfiles = {
   lan: defaultTiming,
-  wan: { roundMs: 400, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 4_000 },
+  wan: {
+    roundMs: 400,
+    electionTimeoutMinMs: 1_000,
+    electionTimeoutMaxMs: 4_000,
+    heartbeat: { intervalMs: 100, timeoutMs: 500 },
+  },
 } as const satisfies Record<string, ConsensusTiming>;
 
 /** Without `borrowMarginMs`, the ledger uses `ledgerLimits.borrowMarginMs`. */

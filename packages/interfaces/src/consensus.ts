@@ -245,17 +245,23 @@ export interface Formation {
   readonly members: readonly Member[];
 }
 
-/**
- * Timeouts by network profile. `lan`: 100 / 500 / 1000; `wan`: 400 / 1000 / 4000 (guarantee
- * F3 Detecting a loss).
- */
+/** The timeouts of a network profile (guarantee F3 Detecting a loss). */
 export interface ConsensusTiming {
-  /** Interval of a leader's rounds, which read barriers do not shorten. Milliseconds. */
+  /**
+   * The unit of the server's waits, such as those of failback and probes, in milliseconds. Without `heartbeat` it is also
+   * the interval of a leader's heartbeats, which read barriers do not shorten.
+   */
   readonly roundMs: number;
   /** Minimum election timeout in milliseconds. */
   readonly electionTimeoutMinMs: number;
   /** Maximum election timeout in milliseconds. */
   readonly electionTimeoutMaxMs: number;
+  /**
+   * Detects a silent leader sooner, and leaves all other waits as they are. The leader sends a heartbeat every
+   * `intervalMs`. A follower that knows this of its leader waits `timeoutMs` for it instead of `electionTimeoutMinMs`.
+   * An engine that ignores this field stays correct.
+   */
+  readonly heartbeat?: { readonly intervalMs: number; readonly timeoutMs: number } | undefined;
 }
 
 /** The context that a server passes to every consensus engine. */

@@ -6,6 +6,7 @@ export { SmallMap } from './collections/small-map.ts';
 export { absentIncarnation } from './consensus.ts';
 export { tooManyRequests } from './errors.ts';
 export { type BusyFileOptions, retryWhileBusy } from './files/busy-file.ts';
+export { heartbeatMsOf, leaderTimeoutMsOf, usualLeaderTimeoutMsOf } from './heartbeat-timing.ts';
 export { bodyTooLarge } from './http-exchange.ts';
 export { readDate } from './input/dates.ts';
 export { environmentProject, environmentVariable } from './input/environment.ts';

@@ -30,7 +30,15 @@ it('wants only the replicated settings that the file sets', () => {
 });
 
 it.each([
-  ['wan', { roundMs: 400, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 4_000 }],
+  [
+    'wan',
+    {
+      roundMs: 400,
+      electionTimeoutMinMs: 1_000,
+      electionTimeoutMaxMs: 4_000,
+      heartbeat: { intervalMs: 100, timeoutMs: 500 },
+    },
+  ],
   [
     { round: '50ms', electionTimeoutMin: '250ms', electionTimeoutMax: '0.5s' },
     { roundMs: 50, electionTimeoutMinMs: 250, electionTimeoutMaxMs: 500 },

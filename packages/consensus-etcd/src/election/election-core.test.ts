@@ -1,3 +1,4 @@
+import type { ConsensusTiming } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { ElectionCore, type ElectionInput, type ElectionStep } from './election-core.ts';
 import { type ElectionView, nothingKnown } from './election-view.ts';
@@ -9,8 +10,8 @@ class Subject {
   readonly core: ElectionCore;
   now = 0;
 
-  constructor(self = 'b', position = 1) {
-    this.core = new ElectionCore({ self, life: '1', timing, challengeMs: 150 }, 0);
+  constructor(self = 'b', position = 1, own: ConsensusTiming = timing) {
+    this.core = new ElectionCore({ self, life: '1', timing: own, challengeMs: 150 }, 0);
     this.broadcast({ kind: 'position', position }, { kind: 'eligible', on: true });
   }
 
@@ -56,6 +57,24 @@ describe('leadership on etcd', () => {
     };
     expect([0, 1, 2].map(vacated)).toEqual([0, 25, 50]);
   });
+
+  it.each([
+    [100, [500, 2_250, 4_000]],
+    [400, [1_000, 2_500, 4_000]],
+    [undefined, [1_000, 2_500, 4_000]],
+  ])(
+    'is challenged in rank order if a leader that announces an interval of %s ms goes silent',
+    (intervalMs, waitsMs) => {
+      const heartbeat = { intervalMs: 100, timeoutMs: 500 };
+      const wan = { roundMs: 400, electionTimeoutMinMs: 1_000, electionTimeoutMaxMs: 4_000, heartbeat };
+      const challengedAfterMs = (position: number): number =>
+        new Subject('b', position, wan)
+          .see({ revision: 5, holder: holder('a', 5) })
+          .broadcast({ kind: 'heartbeat', term: 5, intervalMs })
+          .upcoming().afterMs;
+      expect([0, 1, 2].map(challengedAfterMs)).toEqual(waitsMs);
+    },
+  );
 
   it('is not challenged while the leader shows heartbeats', () => {
     const subject = new Subject().see({ revision: 5, holder: holder('a', 5) });

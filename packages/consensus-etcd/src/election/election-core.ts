@@ -1,4 +1,5 @@
 import type { ConsensusTiming, PeerId } from '@lic/interfaces';
+import { leaderTimeoutMsOf } from '@lic/interfaces/internal';
 import { type ElectionView, type Holder, nothingKnown, type Transfer } from './election-view.ts';
 
 /** A server's next step in the leader election: one guarded transaction. */
@@ -22,8 +23,8 @@ export type ElectionInput =
   | { readonly kind: 'view'; readonly view: ElectionView }
   /** The state of the election keys after a restore of etcd, whose revision has gone back. */
   | { readonly kind: 'rewound'; readonly view: ElectionView }
-  /** A heartbeat from the leader of `term`. */
-  | { readonly kind: 'heartbeat'; readonly term: number }
+  /** A heartbeat from the leader of `term`, with the interval that it announces, if any. */
+  | { readonly kind: 'heartbeat'; readonly term: number; readonly intervalMs?: number | undefined }
   /** The last link to a peer closed, or a new one opened. */
   | { readonly kind: 'link'; readonly peer: PeerId; readonly up: boolean }
   /** A peer has also lost the leader of `term`. */
@@ -79,6 +80,8 @@ export class ElectionCore {
   #leaderlessSince = 0;
   /** Since when no message from the leader has arrived. */
   #lastHeartbeatAt = 0;
+  /** The interval of heartbeats that the current leader has announced. */
+  #leaderHeartbeatMs: number | undefined;
   /** There has been no leader since this server started. The primary then gets time to start. */
   #isFirst = true;
   /** Peers without a link, and since when. */
@@ -112,7 +115,9 @@ export class ElectionCore {
         this.#asked = null;
         return;
       case 'heartbeat':
-        if (input.term === this.view.holder?.term) this.#lastHeartbeatAt = now;
+        if (input.term !== this.view.holder?.term) return;
+        this.#lastHeartbeatAt = now;
+        this.#leaderHeartbeatMs = input.intervalMs;
         return;
       case 'link':
         if (input.up) this.#lost.delete(input.peer);
@@ -196,6 +201,7 @@ export class ElectionCore {
     // A server that confirms its term is alive, whatever others reported.
     this.#alsoLost.clear();
     if (before?.term !== holder.term) {
+      this.#leaderHeartbeatMs = undefined;
       // An earlier process of this server is dead, although its lease lasts.
       if (holder.id === this.#config.self && !this.#isOwn(holder)) this.#lastHeartbeatAt = Number.NEGATIVE_INFINITY;
     }
@@ -237,11 +243,12 @@ export class ElectionCore {
   }
 
   #challengeAt(): number {
-    const { electionTimeoutMinMs, electionTimeoutMaxMs } = this.#config.timing;
+    const { timing } = this.#config;
     const lostAt = this.#lost.get(this.view.holder?.id ?? '');
     if (lostAt !== undefined) return lostAt + this.#position * this.#rankStepMs() + this.#deferMs();
-    const spread = (electionTimeoutMaxMs - electionTimeoutMinMs) / 2;
-    return this.#lastHeartbeatAt + electionTimeoutMinMs + Math.min(this.#position, 2) * spread + this.#deferMs();
+    const timeoutMs = leaderTimeoutMsOf(timing, this.#leaderHeartbeatMs);
+    const spread = (timing.electionTimeoutMaxMs - timeoutMs) / 2;
+    return this.#lastHeartbeatAt + timeoutMs + Math.min(this.#position, 2) * spread + this.#deferMs();
   }
 
   #campaignAt(): number {

@@ -9,11 +9,13 @@ interface Heartbeat {
   readonly inControl: boolean;
   /** The sender has lost the leader of that term. */
   readonly isLost: boolean;
+  /** The interval of the sender's heartbeats as a leader, ms. Earlier releases don't send it. */
+  readonly intervalMs: number | undefined;
 }
 
 export interface HeartbeatEvents {
   /** A heartbeat from the leader of `term`. */
-  onLeaderHeartbeat(term: number): void;
+  onLeaderHeartbeat(term: number, intervalMs: number | undefined): void;
   onLink(peer: PeerId, up: boolean): void;
   onAlsoLost(peer: PeerId, term: number): void;
 }
@@ -33,14 +35,14 @@ export class Heartbeats {
   readonly #runtime: Runtime;
   readonly #logger: Logger;
   readonly #events: HeartbeatEvents;
-  readonly #own: () => Pick<Heartbeat, 'term' | 'applied'>;
+  readonly #own: () => Pick<Heartbeat, 'term' | 'applied' | 'intervalMs'>;
   readonly #links = new Map<PeerId, PeerLink>();
   readonly #reports = new Map<PeerId, PeerReport>();
   readonly #lost = new Set<PeerId>();
 
   constructor(
     parts: { readonly network: PeerNetwork; readonly runtime: Runtime; readonly logger: Logger },
-    own: () => Pick<Heartbeat, 'term' | 'applied'>,
+    own: () => Pick<Heartbeat, 'term' | 'applied' | 'intervalMs'>,
     events: HeartbeatEvents,
   ) {
     this.#network = parts.network;
@@ -94,10 +96,10 @@ export class Heartbeats {
         );
         return;
       }
-      const { term, applied, inControl, isLost } = heartbeat;
+      const { term, applied, inControl, isLost, intervalMs } = heartbeat;
       this.#reports.set(peer, { term, applied, at: this.#runtime.monotonic() });
       if (inControl) {
-        this.#events.onLeaderHeartbeat(term);
+        this.#events.onLeaderHeartbeat(term, intervalMs);
         this.#send(link, {});
       }
       if (isLost) this.#events.onAlsoLost(peer, term);
@@ -107,10 +109,19 @@ export class Heartbeats {
 
 function heartbeatIn(frame: Uint8Array): Heartbeat | undefined {
   try {
-    const { term, applied, inControl, isLost } = JSON.parse(Buffer.from(frame).toString()) as Record<string, unknown>;
+    const { term, applied, inControl, isLost, intervalMs } = JSON.parse(Buffer.from(frame).toString()) as Record<
+      string,
+      unknown
+    >;
     const isPulse = Number.isSafeInteger(term) && Number.isSafeInteger(applied);
     return isPulse
-      ? { term: Number(term), applied: Number(applied), inControl: inControl === true, isLost: isLost === true }
+      ? {
+          term: Number(term),
+          applied: Number(applied),
+          inControl: inControl === true,
+          isLost: isLost === true,
+          intervalMs: typeof intervalMs === 'number' ? intervalMs : undefined,
+        }
       : undefined;
   } catch {
     return undefined;

@@ -11,6 +11,7 @@ import {
   sharedIncarnation,
   type Timer,
 } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import { Applier, type Engine, type EngineEvents } from '@lic/replication';
 import { sleep } from '@lic/runtime/internal/async';
 import type { ElectionInput } from '../election/election-core.ts';
@@ -155,11 +156,15 @@ export class EtcdEngine<Result> implements Engine {
         this.#updateEligibility();
       },
     });
-    this.#heartbeats = new Heartbeats(context, () => ({ term: this.term, applied: this.#applier.index }), {
-      onLeaderHeartbeat: (term) => this.#onLeaderHeartbeat(term),
-      onLink: (peer, up) => this.#onLink(peer, up),
-      onAlsoLost: (peer, term) => this.#election.step({ kind: 'alsoLost', peer, term }),
-    });
+    this.#heartbeats = new Heartbeats(
+      context,
+      () => ({ term: this.term, applied: this.#applier.index, intervalMs: heartbeatMsOf(timing) }),
+      {
+        onLeaderHeartbeat: (term, intervalMs) => this.#onLeaderHeartbeat(term, intervalMs),
+        onLink: (peer, up) => this.#onLink(peer, up),
+        onAlsoLost: (peer, term) => this.#election.step({ kind: 'alsoLost', peer, term }),
+      },
+    );
     this.#heartbeats.start();
     this.#feed.start();
     this.#lease.start();
@@ -313,10 +318,10 @@ export class EtcdEngine<Result> implements Engine {
     if (writer !== null && isAtBatchEnd) this.#snapshotting.maybe(this.#lastBatch, writer.term, writer.signal);
   }
 
-  /** Runs once per round: sends heartbeats, and updates the state that depends on time. */
+  /** Sends heartbeats, and updates the state that depends on time. */
   #onTick(): void {
     const { runtime, timing } = this.#context;
-    this.#tick = runtime.setTimer(timing.roundMs, () => this.#onTick());
+    this.#tick = runtime.setTimer(heartbeatMsOf(timing), () => this.#onTick());
     const isSure = runtime.monotonic() - this.#gateway.answeredAt <= timing.electionTimeoutMinMs;
     if (this.#activeTerm !== 0 && isSure) this.#heartbeats.broadcast({ inControl: true });
     this.#updateEligibility();
@@ -381,7 +386,7 @@ export class EtcdEngine<Result> implements Engine {
       runtime,
       logger,
       term,
-      roundMs: timing.roundMs,
+      roundMs: heartbeatMsOf(timing),
       onSent: (index) => this.#events.onSent(index, term),
       onConfirmed: (round) => {
         this.#confirmed.push({ round, index: this.#lastIndex });
@@ -425,10 +430,10 @@ export class EtcdEngine<Result> implements Engine {
     }
   }
 
-  #onLeaderHeartbeat(term: number): void {
+  #onLeaderHeartbeat(term: number, intervalMs: number | undefined): void {
     // Another server has a later term. etcd would say the same, but may be unreachable.
     if (this.#writer !== null && term > this.#writer.term) this.#election.step({ kind: 'over' });
-    this.#election.step({ kind: 'heartbeat', term });
+    this.#election.step({ kind: 'heartbeat', term, intervalMs });
   }
 
   #onLink(peer: PeerId, up: boolean): void {

@@ -124,6 +124,9 @@ function take(raft: Raft, input: RaftInput): void {
     case 'congestion':
       linkTo(state, input.peer).congested = input.on;
       return;
+    case 'peerTiming':
+      linkTo(state, input.peer).heartbeatMs = input.heartbeatMs;
+      return;
     case 'peerLost':
       forgetLeader(raft, input.peer);
       return;

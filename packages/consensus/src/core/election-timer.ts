@@ -1,3 +1,4 @@
+import { heartbeatMsOf, leaderTimeoutMsOf } from '@lic/interfaces/internal';
 import type { Raft, RaftState } from './state.ts';
 
 /** Returns the next random number in [0, 1) (mulberry32). The core has no other randomness. */
@@ -34,12 +35,12 @@ export function restartTimerAfterVote({ state, config }: Raft): void {
 }
 
 /**
- * Suspends the election timeout and CheckQuorum after a command has blocked this server for longer than a round. The
- * other servers apply the same command, so they get the same time plus one election timeout. Only liveness depends on
- * these timeouts.
+ * Suspends the election timeout and CheckQuorum after a command has blocked this server for longer than the heartbeat
+ * interval. The other servers apply the same command, so they get the same time plus one election timeout. Only
+ * liveness depends on these timeouts.
  */
 export function graceAfterStall({ state, config }: Raft, forMs: number): void {
-  if (forMs <= config.timing.roundMs) return;
+  if (forMs <= heartbeatMsOf(config.timing)) return;
   // The stall does not count against the disk or the followers, since this server could not read their answers.
   for (const peer of state.peers.values()) peer.answeredAt = Math.min(state.now, peer.answeredAt + forMs);
   if (state.write !== null) state.write = { ...state.write, at: Math.min(state.now, state.write.at + forMs) };
@@ -50,6 +51,12 @@ export function graceAfterStall({ state, config }: Raft, forMs: number): void {
 /** The end of the grace that {@link graceAfterStall} has given. */
 export function graceEnd(state: RaftState): number {
   return state.graceUntil ?? Number.NEGATIVE_INFINITY;
+}
+
+/** When the leader will have been silent for too long, which depends on how often it sends heartbeats. */
+export function leaderSilentAt({ state, config }: Raft): number {
+  const link = state.leader === null ? undefined : state.links.get(state.leader);
+  return state.heardAt + leaderTimeoutMsOf(config.timing, link?.heartbeatMs);
 }
 
 /** The time after which a follower forgets a silent leader. */

@@ -212,7 +212,7 @@ describe('a pre-vote', () => {
     const b = at1({ id: 'b', leader: 'a' });
     b.step({ kind: 'peerLost', peer: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 2 }));
-    expect(b.state.role).toBe('preCandidate');
+    expect(b.state.role).toBe('candidate');
   });
 });
 
@@ -223,13 +223,20 @@ describe('a pre-candidate', () => {
     b.takeAll();
     return b;
   };
+  /** Its timer has expired, and it has not lost a leader, so it counts no crossing pre-vote. */
+  const timedOut = () => {
+    const b = at1({ id: 'b', electionTimeoutMs: 500 });
+    b.advance(500);
+    b.takeAll();
+    return b;
+  };
   const grants = (b: CoreHarness, fields: Partial<PreVote> = {}) => {
     b.deliver('c', preVote({ target: 'b-1', position: 2, ...fields }));
     return b.take('c', 'preVoteReply').map((message) => 'granted' in message && message.granted);
   };
 
   it('rejects a worse rank with the same log, and asks that server for its own pre-vote', () => {
-    const b = preCandidate();
+    const b = timedOut();
     b.deliver('c', preVote({ target: 'b-1', position: 2 }));
     expect(b.takeAll()).toMatchObject([
       { to: 'c', message: { type: 'preVoteReply', granted: false, leader: null } },
@@ -252,7 +259,7 @@ describe('a pre-candidate', () => {
   });
 
   it('grants a worse rank after one election timeout, however often it has asked since', () => {
-    const b = preCandidate();
+    const b = timedOut();
     b.advance(499);
     expect(grants(b)).toEqual([false]);
     for (const ms of [1, 700, 5_000]) {

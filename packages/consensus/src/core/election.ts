@@ -1,5 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
-import { graceEnd, leaderExpiresAt, restartTimer, restartTimerShort } from './election-timer.ts';
+import { graceEnd, leaderExpiresAt, leaderSilentAt, restartTimer, restartTimerShort } from './election-timer.ts';
 import { isAboveFloors, meetsFloors } from './floors.ts';
 import { invariant } from './invariant.ts';
 import { isUpToDate, lastIndex, lastTerm } from './log.ts';
@@ -64,7 +64,7 @@ export function electionAt(raft: Raft): number {
 function hasRecentLeader(raft: Raft): boolean {
   const { state } = raft;
   if (state.role === 'leader' || state.now < graceEnd(state)) return true;
-  return state.leader !== null && state.now - state.heardAt < raft.config.timing.electionTimeoutMinMs;
+  return state.leader !== null && state.now < leaderSilentAt(raft);
 }
 
 /**
@@ -72,10 +72,10 @@ function hasRecentLeader(raft: Raft): boolean {
  * the pre-vote only once it misses the leader too, and precedence prevents a split vote.
  */
 export function leaderMissedAt(raft: Raft): number {
-  const { state, config } = raft;
+  const { state } = raft;
   const hasHeardLeader = state.leader !== null && state.heardAt > Number.NEGATIVE_INFINITY;
   if (!hasHeardLeader || !state.electable || !canCampaign(raft)) return Number.POSITIVE_INFINITY;
-  return Math.max(state.heardAt + config.timing.electionTimeoutMinMs, graceEnd(state));
+  return Math.max(leaderSilentAt(raft), graceEnd(state));
 }
 
 /** Handles a tick of a follower or candidate. */
@@ -207,11 +207,27 @@ export function onPreVote(raft: Raft, from: PeerId, message: PreVote): void {
   const granted = answerPreVote(raft, from, message);
   if (granted && state.role === 'preCandidate' && message.position < state.position) deferToBetterRank(raft);
   if (!granted && state.leader !== null) noteRefused(raft, from, message);
+  if (hasPrecedence(raft, message)) countCrossingPreVote(raft, from, message);
   // The sender has lost the leader by now, so it can grant what it has rejected or missed before.
   if (hasPrecedence(raft, message))
     forEachOtherVoter(raft, (id, target) => {
       if (id === from) sendPreVote(raft, id, target);
     });
+}
+
+/**
+ * Counts the pre-vote request of a worse rank as its grant, which saves up to half a round trip: the sender has lost the
+ * leader too, and has the same log and term. Unlike a grant, the request does not prove that this server's messages
+ * arrive, or that the sender's floors accept it. So it counts only during the fast retries, which the first campaign
+ * ends: a server that can't win raises the term at most once for each loss of a leader.
+ */
+function countCrossingPreVote(raft: Raft, from: PeerId, message: PreVote): void {
+  const { state, config } = raft;
+  const isSameElection = message.term === state.term + 1 && message.target === config.self.incarnation;
+  const isFromVoter = configuration(state).members.some(({ id, voter }) => voter && id === from);
+  if (state.now >= state.urgentUntil || !isSameElection || !isFromVoter) return;
+  state.votes.set(from, true);
+  tallyVotes(raft);
 }
 
 /**

@@ -20,6 +20,8 @@ export type RaftInput =
   | { readonly kind: 'link'; readonly peer: PeerId; readonly up: boolean }
   /** The link to `peer` is above its high-water mark, or below again. */
   | { readonly kind: 'congestion'; readonly peer: PeerId; readonly on: boolean }
+  /** The interval of `peer`'s heartbeats as a leader; undefined if it does not announce one. */
+  | { readonly kind: 'peerTiming'; readonly peer: PeerId; readonly heartbeatMs: number | undefined }
   /** The last link to `peer` closed and a re-dial failed (`PeerNetwork.onLost`). */
   | { readonly kind: 'peerLost'; readonly peer: PeerId }
   /** Transfer leadership to `to`. {@link Ready.transferFailed} reports a failure. */

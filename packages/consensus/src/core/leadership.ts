@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import { isDiskStalled } from './election.ts';
 import { graceEnd } from './election-timer.ts';
 import { lastIndex } from './log.ts';
@@ -30,7 +31,7 @@ export function tickLeader(raft: Raft): void {
     state.transfer = null;
     state.transferFailed = true;
   }
-  if (state.now >= state.roundAt + config.timing.roundMs) {
+  if (state.now >= state.roundAt + heartbeatMsOf(config.timing)) {
     reprobeStalled(raft);
     broadcastRound(raft);
   }

@@ -60,6 +60,51 @@ describe('a pre-candidate', () => {
   });
 });
 
+describe('the crossing pre-vote of a worse rank', () => {
+  it('counts as its grant after the loss of a leader', () => {
+    const b = preCandidate();
+    b.deliver('c', asking(2));
+    expect(b.state).toMatchObject({ role: 'candidate', term: 2 });
+  });
+
+  it.each([
+    ['a shorter log', 'c', { lastIndex: 0, lastTerm: 0 }],
+    ['a longer log', 'c', { lastIndex: 2 }],
+    ['an earlier term', 'c', { term: 1 }],
+    ['a later term', 'c', { term: 3 }],
+    ['another incarnation as its target', 'c', { target: 'b-2' }],
+    ['a sender that is no member', 'd', {}],
+  ])('does not count with %s', (_, from, fields) => {
+    const b = preCandidate();
+    b.deliver(from, asking(2, fields));
+    expect(b.state).toMatchObject({ role: 'preCandidate', term: 1 });
+  });
+
+  it('does not count once the leader is heard again', () => {
+    const b = preCandidate();
+    b.deliver('a', round());
+    b.deliver('c', asking(2));
+    expect(b.state).toMatchObject({ role: 'follower', term: 1 });
+  });
+
+  it('counts only once, so a server that cannot win lets the worse rank go ahead', () => {
+    const b = preCandidate();
+    b.deliver('c', asking(2));
+    msUntilPreVote(b, 'c');
+    expect(grants(b, 'c', asking(2, { term: 3 }))).toBe(false);
+    b.advance(500);
+    expect(grants(b, 'c', asking(2, { term: 3 }))).toBe(true);
+    expect(b.state.term).toBe(2);
+  });
+
+  it('is not sent by a server that has just started and still hears its leader', () => {
+    const c = at1({ id: 'c' });
+    c.state.timeoutMs = 300;
+    c.deliver('a', round());
+    expect(msUntilPreVote(c, 'b')).toBe(500);
+  });
+});
+
 it('a candidate does not defer to the pre-vote of a better rank', () => {
   const b = at1({ id: 'b', term: 2, role: 'candidate' });
   b.deliver('a', asking(0, { term: 3 }));

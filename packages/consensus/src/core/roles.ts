@@ -101,6 +101,8 @@ export function onLeaderMessage(raft: Raft, from: PeerId, term: number): boolean
   setLeader(state, from);
   state.heardAt = state.now;
   state.timerFrom = state.now;
+  // A pre-vote request says that its sender has lost the leader, so the short timeout of a start ends here.
+  state.timeoutMs = Math.max(state.timeoutMs, raft.config.timing.electionTimeoutMinMs);
   endFastRetries(state);
   return true;
 }

@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import { invariant } from './invariant.ts';
 import { quorumSize } from './membership.ts';
 import type { Round, RoundReply } from './messages.ts';
@@ -82,7 +83,7 @@ export function beginDueRound(raft: Raft): void {
 
 /** When the leader's next heartbeat round is due. A single server needs no replies, so it confirms reads at once. */
 export function nextRoundAt({ state, config }: Raft): number {
-  return hasPendingReads(state) && quorumSize(state) === 1 ? state.now : state.roundAt + config.timing.roundMs;
+  return hasPendingReads(state) && quorumSize(state) === 1 ? state.now : state.roundAt + heartbeatMsOf(config.timing);
 }
 
 /** Whether reads wait for a round that has not begun. */

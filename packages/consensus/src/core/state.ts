@@ -55,6 +55,8 @@ export interface LinkState {
   askedAt: number | null;
   /** The incarnation in the peer's newest vote reply on this link; null: none yet. */
   incarnation: string | null;
+  /** The interval of the peer's heartbeats as a leader, if it has announced one. */
+  heartbeatMs?: number | undefined;
 }
 
 /** The write that the store is performing, with the log's last index, its `resets` and the time when it began. */

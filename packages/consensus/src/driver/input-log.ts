@@ -34,6 +34,7 @@ export class InputLog {
         return;
       case 'link':
       case 'congestion':
+      case 'peerTiming':
       case 'peerLost':
         slot.peer = input.peer;
         slot.what = input.kind === 'link' ? `link ${input.up ? 'up' : 'down'}` : input.kind;

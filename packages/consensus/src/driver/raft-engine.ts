@@ -7,6 +7,7 @@ import {
   type SnapshotMeta,
   type StateMachine,
 } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import type { Engine, EngineEvents } from '@lic/replication';
 import type { RaftCore } from '../core/core.ts';
 import type { RaftInput, Ready } from '../core/inputs.ts';
@@ -67,7 +68,8 @@ export class RaftEngine<Result> implements Engine {
     });
     const stored = { history: decodeHistory(contents.history), commitIndex: contents.commitIndex ?? 0 };
     this.#guard = new HistoryGuard({ config, state: this.#core.state }, stored, {
-      send: (to, report) => this.#links.report(to, report),
+      send: (to, report) =>
+        this.#links.report(to, { ...report, heartbeatMs: Math.ceil(heartbeatMsOf(context.timing)) }),
       step: (input) => this.#step(input),
       onConflict: (peer, sharedIndex) => {
         logger.error('a peer has committed different entries than this server; both keep their own', {
@@ -122,7 +124,10 @@ export class RaftEngine<Result> implements Engine {
       step: (input) => this.#step(input),
     });
     this.#links = new PeerLinks(logger, {
-      onReport: (from, report) => this.#guard.onReport(from, report, runtime.monotonic()),
+      onReport: (from, report) => {
+        this.#step({ kind: 'peerTiming', peer: from, heartbeatMs: report.heartbeatMs });
+        this.#guard.onReport(from, report, runtime.monotonic());
+      },
       onMessage: (from, message) => this.#receive(from, message),
       onLink: (peer, up) => this.#onLink(peer, up),
       onCongestion: (peer, on) => this.#step({ kind: 'congestion', peer, on }),

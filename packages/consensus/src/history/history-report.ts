@@ -15,12 +15,14 @@ export interface HistoryReport {
   readonly electable: LogEnd | null;
   /** Where the sender has found that both servers have committed different entries; 0 if it has not. */
   readonly conflictIndex: number;
+  /** The interval of the sender's heartbeats as a leader, in whole milliseconds. Earlier releases don't send it. */
+  readonly heartbeatMs?: number;
 }
 
 /** The second byte of a report's frame. It follows the numbers of Raft's messages, whose channel it shares. */
 const reportType = 16;
 /** Upper bounds on the encoded size of a report without its history, and of one term of the history. */
-const reportBytes = 64;
+const reportBytes = 72;
 const termBytes = 20 + 2 * leaderRunBytes;
 
 /** Whether a frame is a report, and not a message of Raft. */
@@ -30,7 +32,7 @@ export function isReportFrame(frame: Uint8Array): boolean {
 
 /** Encodes a report as a frame. */
 export function encodeReport(report: HistoryReport): Uint8Array {
-  const { history, commitIndex, commitChecksum, electable, conflictIndex } = report;
+  const { history, commitIndex, commitChecksum, electable, conflictIndex, heartbeatMs } = report;
   const writer = new Writer(reportBytes + termBytes * history.length);
   writer.byte(wireVersion);
   writer.byte(reportType);
@@ -41,6 +43,7 @@ export function encodeReport(report: HistoryReport): Uint8Array {
   writer.byte(electable === null ? 0 : 1);
   if (electable !== null) for (const count of [electable.lastIndex, electable.lastTerm]) writer.count(count);
   writer.count(conflictIndex);
+  if (heartbeatMs !== undefined) writer.count(heartbeatMs);
   return writer.finish();
 }
 
@@ -55,6 +58,7 @@ export function decodeReport(frame: Uint8Array): HistoryReport {
     commitChecksum: reader.flag() ? reader.word() : null,
     electable: reader.flag() ? { lastIndex: reader.count(), lastTerm: reader.count() } : null,
     conflictIndex: reader.count(),
+    ...(reader.rest > 0 && { heartbeatMs: reader.count() }),
   };
 }
 

@@ -91,6 +91,7 @@ const report: HistoryReport = {
   commitChecksum: 0xffff_ffff,
   electable: { lastIndex: 2 ** 52, lastTerm: 2 ** 40 },
   conflictIndex: 7,
+  heartbeatMs: 2 ** 31,
 };
 
 it('a report and a stored history are read as they were written', () => {

@@ -68,10 +68,20 @@ const otherOptions = {
   scheme: withMethods('sign', 'verify'),
   adminToken: z.string().min(1),
   timing: z
-    .object({ roundMs: positive, electionTimeoutMinMs: positive, electionTimeoutMaxMs: positive })
+    .object({
+      roundMs: positive,
+      electionTimeoutMinMs: positive,
+      electionTimeoutMaxMs: positive,
+      heartbeat: z.object({ intervalMs: positive, timeoutMs: positive }).optional(),
+    })
     .refine(
       ({ roundMs, electionTimeoutMinMs: minMs, electionTimeoutMaxMs: maxMs }) => roundMs <= minMs && minMs <= maxMs,
       'expected roundMs ≤ electionTimeoutMinMs ≤ electionTimeoutMaxMs',
+    )
+    .refine(
+      ({ heartbeat, electionTimeoutMinMs: minMs }) =>
+        heartbeat === undefined || (2 * heartbeat.intervalMs <= heartbeat.timeoutMs && heartbeat.timeoutMs <= minMs),
+      'expected 2 × heartbeat.intervalMs ≤ heartbeat.timeoutMs ≤ electionTimeoutMinMs',
     ),
   settings: someSettings,
   wantedSettings: someSettings,

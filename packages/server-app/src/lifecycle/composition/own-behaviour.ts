@@ -1,11 +1,12 @@
 import { errorMessage, LicError } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import { refusedUserVerbs } from '../../admin/verbs/refused-user-verbs.ts';
 import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
 import { clockNotices } from '../../observe/watchers/clock-notices.ts';
 import type { Behaviour } from './behaviour.ts';
 
-/** Clients repeat a request through another server after so many peer rounds (`lan`: 250 ms, `wan`: 1 s). */
-const repeatAfterRounds = 2.5;
+/** Clients repeat a request through another server after so many heartbeat intervals: 250 ms in both profiles. */
+const repeatAfterHeartbeats = 2.5;
 /**
  * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take
  * quiet weeks for one (guarantee T2 No leaps). These commands add nothing to the usage record.
@@ -24,7 +25,7 @@ export const ownBehaviour = {
     denied: () => {},
     refusalOf: () => undefined,
   }),
-  repeatAfterMsMin: ({ roundMs }) => repeatAfterRounds * roundMs,
+  repeatAfterMsMin: (timing) => repeatAfterHeartbeats * heartbeatMsOf(timing),
   isProcessOverloaded: () => false,
 
   createClock: createTriadClock,

@@ -1,5 +1,6 @@
 import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
+import { usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { noticeAt, noticeCodes } from '@lic/protocol/internal';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
@@ -86,7 +87,7 @@ function pathNotice(other: string, { roundTripMs }: NamedPath, timing: Consensus
 /** Names the servers whose pauses may have caused an election, or a missing answer to a report. */
 export function longPauseNotices({ timing, servers }: TriadSpeed): readonly Notice[] {
   return servers
-    .filter(({ pauses }) => (pauses?.lengthMs ?? 0) > timing.electionTimeoutMinMs / 2)
+    .filter(({ pauses }) => (pauses?.lengthMs ?? 0) > usualLeaderTimeoutMsOf(timing) / 2)
     .flatMap(pauseNotices);
 }
 

@@ -1,5 +1,5 @@
 import type { ConsensusTiming } from '@lic/interfaces';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs, usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ControlChange, ControlReason } from '@lic/protocol/internal';
 import { controlChangesMax } from '../../cluster/leadership/control-history.ts';
@@ -87,7 +87,7 @@ function slownessOf(name: string, evidence: Evidence | undefined, timing: Consen
   const { noticeDetails = [], writeMs = 0, longestPauseMs = 0 } = evidence ?? {};
   const hasDiskNotice = noticeDetails.some(({ code }) => code === 'DISK_SLOW' || code === 'CONTROL_GIVEN_UP');
   // A measured pause is a lower bound.
-  if (longestPauseMs > timing.electionTimeoutMinMs / 2)
+  if (longestPauseMs > usualLeaderTimeoutMsOf(timing) / 2)
     return `the process on ${name} is stalling, possibly for lack of CPU time or memory`;
   return hasDiskNotice || writeMs > failoverBudget.harmless.writeMs ? `the disk of ${name} is too slow` : undefined;
 }

@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import { heartbeatMsOf } from '@lic/interfaces/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
@@ -32,7 +33,7 @@ export class SlowestDisk extends PeriodicTask {
     });
   }
 
-  /** The mean duration of its writes, ms; 0 if all disks write within a round. */
+  /** The mean duration of its writes, ms; 0 if all disks write within a heartbeat interval. */
   get writeMs(): number {
     const sinceMs = this.#parts.runtime.monotonic() - validMs;
     const valid = [...this.#reports.values()].filter(({ atMs }) => atMs > sinceMs);
@@ -42,7 +43,7 @@ export class SlowestDisk extends PeriodicTask {
   protected run(): number {
     const { timing, peers, calls } = this.#parts;
     const writeMs = this.#disk.meanWriteMs;
-    if (writeMs === undefined || writeMs <= timing.roundMs) return everyMs;
+    if (writeMs === undefined || writeMs <= heartbeatMsOf(timing)) return everyMs;
     this.#note(peers.self, writeMs);
     // A peer that misses this report gets the next one.
     for (const peer of peers.peers()) void calls.call(peer, 'disk.slow', { writeMs }, everyMs).catch(() => {});

@@ -66,6 +66,8 @@ export class ClusterServer {
   onLogLine: ((line: LogLine) => void) | undefined;
   /** How the clocks of the next process differ from true time. */
   clock: VirtualClockOptions = {};
+  /** The timing of the next process; undefined: that of the other servers. */
+  timing: ConsensusTiming | undefined;
   /** The vendor keys in the next process's configuration. */
   vendorKey: VendorKeys = vendor.publicKey;
   /** The ledger rules that the next process knows; undefined: those of the code. */
@@ -157,7 +159,7 @@ export class ClusterServer {
    */
   start(options: { readonly isNew?: boolean } = {}): Promise<void> {
     if (this.#server !== undefined) throw new Error(`${this.name} is running`);
-    const { world, network, timing, settings, service, costs, more } = this.#parts;
+    const { world, network, settings, service, costs, more } = this.#parts;
     this.#boots++;
     const runtime = world.runtime(`${this.name}#${this.#boots}`, this.clock);
     this.#runtime = runtime;
@@ -189,7 +191,7 @@ export class ClusterServer {
       checksAddresses: true,
       isNew: options.isNew ?? this.#parts.isNew,
       adminToken: this.adminToken,
-      timing,
+      timing: this.timing ?? this.#parts.timing,
       settings,
       get wantedSettings() {
         return wantedSettings();

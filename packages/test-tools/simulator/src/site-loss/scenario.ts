@@ -77,7 +77,7 @@ export function withFullStops(scenario: Scenario): Scenario {
 export function generateRunbookScenario(seed: number): Scenario {
   const random = seededRandom(seed).fork('site loss');
   const isLong = random.chance(shares.longWait);
-  // The slower rounds of `wan` need fewer events, but its steps take longer.
+  // The periodic tasks of `wan` need fewer events, but its steps take longer.
   const profile = !isLong && random.chance(shares.lan) ? 'lan' : 'wan';
   const usualSeconds = profile === 'lan' ? random.between(20, 35) : random.between(35, 60);
   const longLeaseSeconds = isLong ? random.between(100, 150) : usualSeconds;

@@ -158,7 +158,7 @@ describe('a welcome', () => {
     const { wan } = timingProfiles;
     const cluster = await Cluster.start({ timing: wan });
     const link = await cluster.link(await cluster.leader(), { hello: false });
-    expect((await link.hello()).settings.repeatAfterMs).toBe(1_000);
+    expect((await link.hello()).settings.repeatAfterMs).toBe(250);
     // Failback takes a minute in that profile.
     const first = await cluster.leader();
     first.kill();

@@ -1,5 +1,6 @@
 import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
+import { usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
 import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -73,6 +74,6 @@ describe('a frozen leader costs one election, which begins after the minimum ele
     const setting = unequal(seed);
     const { elections, electedMs, longestMs } = await failOver(setting, (leader) => leader.kill({ seenAs: 'silence' }));
     expect(elections).toBe(1);
-    expect(electedMs).toBeLessThanOrEqual(setting.timing.electionTimeoutMinMs + 4 * longestMs + 4 * setting.syncMs);
+    expect(electedMs).toBeLessThanOrEqual(usualLeaderTimeoutMsOf(setting.timing) + 4 * longestMs + 4 * setting.syncMs);
   });
 });

@@ -10,8 +10,8 @@ import { minuteMs, withStops } from './timeline.ts';
 /** The defaults of docs/reference/configuration.md. */
 const settings = { leaseMs: 60_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
 const signAfterMs = 10 * minuteMs;
-/** The profile `wan`, which needs a quarter of the events of `lan`. */
-const timing = timingProfiles.wan;
+/** The profile `wan` without its short heartbeats, so that it needs a quarter of the events. */
+const timing = { ...timingProfiles.wan, heartbeat: undefined };
 
 /** Names servers by their hosts. `firstKey` keeps the identities of different customers apart. */
 export function nameServers(hosts: readonly string[], firstKey: number): Promise<NamedServer[]> {
