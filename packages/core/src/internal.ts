@@ -55,6 +55,7 @@ export type {
   SessionRequest,
 } from './ledger/commands/commands.ts';
 export { isActionFields } from './ledger/commands/field-checks.ts';
+export { fitsOneCommand, policyBytes, policyCommands } from './ledger/commands/policy-commands.ts';
 export { policyVersionProblem } from './ledger/commands/version-gates.ts';
 export {
   adminNamePattern,
@@ -85,6 +86,7 @@ export {
   movedSeatsVersion,
   oldestReleaseFor,
   personalKeysVersion,
+  policyPartsVersion,
   recoverVersion,
   roleRefusalsVersion,
   serviceLimitsVersion,

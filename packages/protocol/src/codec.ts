@@ -25,7 +25,7 @@ const checkClientMessage = /* @__PURE__ */ messageCheck(clientMessageSchema);
 const checkServerMessage = messageCheck(serverMessageSchema);
 
 /**
- * Decodes a text frame of a client, after checking its size. `bytesMax` may be `reloadBytesMax` for an administrator.
+ * Decodes a text frame of a client, after checking its size. `bytesMax` may be `adminBytesMax` for an administrator.
  * Throws only `BAD_MESSAGE`: `details.path` names the field, and `details.id` is the id of the request if it could be
  * read.
  */

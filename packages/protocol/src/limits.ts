@@ -2,7 +2,7 @@ import { policyLimits } from '@lic/core/internal';
 
 /** Limits of the client protocol. An error names the limit that a message exceeds. */
 export const protocolLimits = {
-  /** The maximum size of a client message in UTF-8. The longest are a policy, and a borrow token with its license. */
+  /** The maximum size of a client message in UTF-8. The longest is a borrow token with its license. */
   messageBytesMax: 512 * 1024,
   /**
    * The maximum number of objects, arrays and their members in a client message. A heartbeat with 10 000 idle grants
@@ -12,10 +12,12 @@ export const protocolLimits = {
   /** The maximum nesting depth of a client message. */
   messageDepthMax: 16,
   /**
-   * The maximum size of an administrator's `reload` or `licenseAdd`, which contain whole licenses. Only these may
-   * exceed `messageBytesMax`. The server checks the sender before it parses such a message, so that others can't keep
-   * it busy with long messages.
+   * The maximum size of an administrator's message, which may contain a whole policy. Only these may exceed
+   * `messageBytesMax`. The server checks the sender before it parses such a message, so that others can't keep it busy
+   * with long messages.
    */
+  adminBytesMax: 6 * 1024 * 1024,
+  /** The maximum size of the licenses in a `reload` or `licenseAdd`. */
   reloadBytesMax: 2 * 1024 * 1024,
   /**
    * The maximum size of a server message in UTF-8, which equals the frame limit of the transports. The answer to

@@ -23,7 +23,7 @@ export const fileKinds = {
   terms: { name: 'terms', bytesMax: 4 * mib, missing: 'USAGE' },
   request: { name: 'request', bytesMax: 4 * mib, missing: 'USAGE' },
   statement: { name: 'statement', bytesMax: 8 * mib, missing: 'USAGE' },
-  policy: { name: 'policy', bytesMax: 2 * mib, missing: 'USAGE' },
+  policy: { name: 'policy', bytesMax: 16 * mib, missing: 'USAGE' },
   customers: { name: 'customer file', bytesMax: 16 * mib, missing: 'USAGE' },
   staff: { name: 'staff list', bytesMax: 16 * mib, missing: 'USAGE' },
   configuration: { name: 'configuration', bytesMax: 256 * kib, missing: 'CONFIG_INVALID' },
@@ -36,5 +36,5 @@ export const fileKinds = {
   tlsKey: { name: 'TLS key', bytesMax: mib, missing: 'USAGE', isSecret: true },
   password: { name: 'password file', bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
   flexnetLicense: { name: 'FlexNet license', bytesMax: 16 * mib, missing: 'USAGE' },
-  flexnetOptions: { name: 'FlexNet options file', bytesMax: 2 * mib, missing: 'USAGE' },
+  flexnetOptions: { name: 'FlexNet options file', bytesMax: 16 * mib, missing: 'USAGE' },
 } as const satisfies Record<string, FileKind>;

@@ -6,12 +6,19 @@ import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
 import { mayTakeLong } from './apply/long-commands.ts';
 import { preparePolicy } from './apply/policy-command.ts';
+import { prepareLastPart } from './apply/policy-part-command.ts';
 import { canRetireSettings } from './apply/settings-commands.ts';
 import { AssignmentPlanner, type QueueViews } from './assignment/assignment-planner.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
 import { decodeCommand } from './commands/command-codec.ts';
-import type { InitializeCommand, InstallCommand, LedgerCommand, PolicyCommand } from './commands/commands.ts';
+import type {
+  InitializeCommand,
+  InstallCommand,
+  LedgerCommand,
+  PolicyCommand,
+  PolicyPartCommand,
+} from './commands/commands.ts';
 import { whyUndecodable } from './commands/version-gates.ts';
 import { knowsVersion, type LedgerVersionRange, ledgerVersions } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
@@ -93,7 +100,7 @@ export interface LedgerOptions {
 interface Prepared {
   readonly bytes: Uint8Array;
   readonly command: LedgerCommand | LicError;
-  policy?: IndexedPolicy;
+  policy?: IndexedPolicy | undefined;
 }
 
 /** Creates an empty ledger. The first command initializes it. */
@@ -116,8 +123,8 @@ export function createLedger(
 
   const planAssignments: QueueViews['planAssignments'] = (presenceOf) => new AssignmentPlanner(() => state, presenceOf);
 
-  function* addPolicy(to: Prepared, command: PolicyCommand): Generator<void, void> {
-    to.policy = yield* preparePolicy(state, command);
+  function* addPolicy(to: Prepared, command: PolicyCommand | PolicyPartCommand): Generator<void, void> {
+    to.policy = yield* command.kind === 'policy' ? preparePolicy(state, command) : prepareLastPart(state, command);
   }
 
   return {
@@ -129,7 +136,8 @@ export function createLedger(
       if (version !== undefined && !knowsVersion(versions, version))
         return Promise.reject(unknownVersion(version, versions));
       if (command.kind === 'open' || command.kind === 'install') return verify(options, command);
-      const preparing = command.kind === 'policy' ? options.runInSlices?.(addPolicy(prepared, command)) : undefined;
+      const hasPolicy = command.kind === 'policy' || command.kind === 'policyPart';
+      const preparing = hasPolicy ? options.runInSlices?.(addPolicy(prepared, command)) : undefined;
       // After a promise, all servers apply the command at the same time, and Raft does not take the pause for a failure.
       return preparing ?? (mayTakeLong(state, command) ? Promise.resolve() : undefined);
     },

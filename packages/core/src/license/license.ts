@@ -4,8 +4,8 @@ import { counterPeriods, periodSchema } from './period.ts';
 /** Limits of a license file. A license that exceeds one is refused, and the error names the field. */
 export const licenseLimits = {
   /**
-   * Size of a license file in UTF-8, and of all license files of a triad together. `featuresMax` features fit, as
-   * `signLicense` writes them. The limit leaves room for the escapes that JSON adds to quotes and line breaks: a
+   * Size of a license file in UTF-8, and of all license files of a triad together. Released clients read no
+   * larger file. The limit leaves room for the escapes that JSON adds to quotes and line breaks: a
    * command of the log contains the text, and must not exceed `commandBytesMax` of `@lic/interfaces`.
    */
   textBytesMax: 1_250_000,

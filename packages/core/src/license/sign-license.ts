@@ -6,6 +6,7 @@ import { keyIdOf, schemeFor, schemeForPrivateKey } from '../crypto/signature.ts'
 import { readVendorKeys, type VendorKeys } from '../crypto/vendor-keys.ts';
 import { canonicalize } from '../json/canonicalize.ts';
 import type { License, Terms } from './license.ts';
+import { licenseFileText } from './license-file-text.ts';
 import { checkLicense, type Pause, parseTerms, readLicense } from './parse-license.ts';
 
 /** A license before its signature. */
@@ -46,7 +47,7 @@ const signedBytes = (license: Omit<License, 'signature'> & { signature: Omit<Lic
  * Signs terms.
  *
  * @returns The text of the license file: indented JSON with its keys in the documented order, and a line break at the
- * end. With Ed25519 the same input gives the same text; RSA-PSS signatures differ each time.
+ * end. A license that would be too large has each feature on one line. With Ed25519 the same input gives the same text; RSA-PSS signatures differ each time.
  * @throws `LICENSE_INVALID` if the terms or the resulting license are invalid; `KEY_INVALID`.
  */
 export const signLicense = async (options: SignLicenseOptions): Promise<string> => {
@@ -79,7 +80,7 @@ export const signLicenseWith = async (signer: LicenseSigner, license: UnsignedLi
     signature,
   };
   const value = encodeBase64url(await signer.sign(signedBytes(unsigned)));
-  const text = `${JSON.stringify({ ...unsigned, signature: { ...signature, value } }, null, 2)}\n`;
+  const text = licenseFileText({ ...unsigned, signature: { ...signature, value } });
   // Verifies the result, so that neither a text that is too large nor a corrupted signature is returned.
   await verifyLicense(text, publicKey);
   return text;

@@ -99,8 +99,8 @@ export interface RuleView {
 
 /** Limits of a policy. */
 export const policyLimits = {
-  /** The maximum length of the file. */
-  charsMax: 400_000,
+  /** The maximum length of the file. 50 000 e-mail addresses and 10 000 rules have about 3 million characters. */
+  charsMax: 5_000_000,
   rulesMax: 20_000,
   groupsMax: 10_000,
   /** The maximum number of members of all groups together. */

@@ -141,8 +141,13 @@ function checked<Value>(schema: z.ZodType<Value>, fields: object): Value {
 const badParameter = (path: string, why: string): LicError =>
   new LicError('BAD_MESSAGE', `Parameter "${path}": ${why}. See /api/v1/openapi.json.`, { details: { path } });
 
+function bodyBytesMax({ shape }: Verb['input']): number {
+  if ('license' in shape) return protocolLimits.reloadBytesMax;
+  return 'text' in shape ? protocolLimits.adminBytesMax : protocolLimits.messageBytesMax;
+}
+
 function adminRoute(backend: ApiBackend, { verb, description, input }: Verb): Route {
-  const bytesMax = 'license' in input.shape ? protocolLimits.reloadBytesMax : protocolLimits.messageBytesMax;
+  const bytesMax = bodyBytesMax(input);
   return {
     method: 'post',
     path: `/api/v1/admin/${verb}`,

@@ -21,6 +21,7 @@ import { applyName } from './name-command.ts';
 import { applyNotice } from './notice-command.ts';
 import { applyUserAdd, applyUserRemove, applyUserRequire } from './personal-key-commands.ts';
 import { applyPolicy } from './policy-command.ts';
+import { applyPolicyPart } from './policy-part-command.ts';
 import { applyRaiseVersion } from './raise-version-command.ts';
 import { usageRecordOf } from './recorded-events.ts';
 import { applyResetTime } from './reset-time-command.ts';
@@ -96,6 +97,8 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyReturn(state, command);
     case 'policy':
       return applyPolicy(state, command);
+    case 'policyPart':
+      return applyPolicyPart(state, command);
     case 'members':
       return applyMembers(state, command);
     case 'name':

@@ -16,6 +16,9 @@ function recordsVisited(state: LedgerState, command: LedgerCommand): number {
   switch (command.kind) {
     case 'policy':
       return state.licensed.length + state.queuedCheckouts.size + (changesNames(state, command) ? regrouped(state) : 0);
+    case 'policyPart':
+      // The last part writes the whole text to the usage record.
+      return command.textChars ?? 0;
     case 'raiseVersion':
       return state.licensed.length + state.queuedCheckouts.size + regrouped(state);
     case 'members':

@@ -2,7 +2,6 @@ import { makeEnding } from '../checkout/grants.ts';
 import { denyEndedKeys } from '../checkout/queued-keys.ts';
 import type { UserAddCommand, UserRemoveCommand, UserRequireCommand } from '../commands/commands.ts';
 import { holderFieldsVersion, timeStepsVersion } from '../contract/ledger-versions.ts';
-import { ledgerLimits } from '../contract/limits.ts';
 import { type LedgerReply, ok, rejected } from '../contract/replies.ts';
 import { grantsOf } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -51,7 +50,7 @@ function rejectKeys(table: PersonalKeyTable, due: UserAddCommand['users']): Ledg
   // Former keys count as used, so that a delayed repeat of a command can't undo a removal.
   const unused = new Set(due.map(({ key }) => key).filter((key) => table.get(key) === undefined));
   if (unused.size < due.length) return rejected('KEY_IN_USE', 'A key can be issued only once. Generate a new one.');
-  const { personalKeysMax } = ledgerLimits;
+  const personalKeysMax = table.currentMax;
   const newNames = due.filter(({ name }) => table.of(name).length === 0);
   if (table.current.size + newNames.length <= personalKeysMax) return undefined;
   return rejected(

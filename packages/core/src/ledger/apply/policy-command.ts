@@ -22,7 +22,8 @@ export function preparePolicy(state: LedgerState, { text, document }: PolicyComm
   return indexAndCount(state, text, JSON.stringify(document));
 }
 
-function* indexAndCount(state: LedgerState, text: string, json: string): Generator<void, IndexedPolicy> {
+/** {@link preparePolicy} for a document in JSON. */
+export function* indexAndCount(state: LedgerState, text: string, json: string): Generator<void, IndexedPolicy> {
   const next = yield* state.indexPolicy(text, json);
   for (const grant of countedGrants({ policy: next.index, pools: state.pools })) {
     changeTallies(next.index, grant, 'add');
@@ -45,10 +46,16 @@ function* indexAndCount(state: LedgerState, text: string, json: string): Generat
  * unless it changes `ignoreCase` or `domains`.
  */
 export function applyPolicy(state: LedgerState, command: PolicyCommand): LedgerReply {
-  adopt(state, state.nextPolicy ?? allSteps(preparePolicy(state, command)));
+  return activatePolicy(state, state.nextPolicy ?? allSteps(preparePolicy(state, command)));
+}
+
+/** {@link applyPolicy} for a prepared policy. */
+export function activatePolicy(state: LedgerState, policy: IndexedPolicy): LedgerReply {
+  adopt(state, policy);
+  state.policyParts = undefined;
   followPolicy(state);
   state.events.push({ kind: 'policyChanged' });
-  dropUnnamedGroups(state, command.document);
+  dropUnnamedGroups(state, policy.document);
   return ok;
 }
 

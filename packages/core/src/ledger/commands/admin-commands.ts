@@ -1,5 +1,4 @@
 import { isDirectoryName, isMemberName, isPolicyDocument } from '../../policy/check-document.ts';
-import { policyLimits } from '../../policy/document.ts';
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { licenseKeyCredential } from '../contract/personal-keys.ts';
@@ -8,6 +7,7 @@ import {
   boolean,
   check,
   countable,
+  epoch,
   hash,
   isActionFields,
   list,
@@ -55,9 +55,24 @@ export const adminCommandFields = {
   /** Replaces the policy in force, on all servers at this index. From ledger version 5 on. */
   policy: {
     /** The file's text, for display. */
-    text: text(policyLimits.charsMax),
+    text: text(ledgerLimits.smallPolicyCharsMax),
     /** The parsed policy. The ledger uses only this. */
     document: isPolicyDocument,
+  },
+
+  /**
+   * A part of a policy that is too large for one command. The last part acts like `policy`. Answered `ok`, or
+   * `rejected` as `BAD_COMMAND` unless it follows the stored parts. From ledger version 16 on.
+   */
+  policyPart: {
+    /** Identifies the policy. */
+    revision: name,
+    /** The number of earlier parts. A first part replaces all stored parts. */
+    part: check<number>((value) => epoch(value) && value < ledgerLimits.policyPartsMax),
+    /** The parts together are the file's text, followed by the parsed policy in JSON. */
+    data: text(ledgerLimits.policyPartCharsMax),
+    /** The length of the file's text. Only the last part has it. */
+    textChars: optional(epoch),
   },
 
   /**

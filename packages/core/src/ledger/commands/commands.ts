@@ -66,6 +66,8 @@ export type SettleCommand = CommandOf<'settle'>;
 export type DisconnectCommand = CommandOf<'disconnect'>;
 export type RevokeCommand = CommandOf<'revoke'>;
 export type PolicyCommand = CommandOf<'policy'>;
+/** A part of a policy that is too large for one command. */
+export type PolicyPartCommand = CommandOf<'policyPart'>;
 export type MembersCommand = CommandOf<'members'>;
 export type NameCommand = CommandOf<'name'>;
 export type BorrowCommand = CommandOf<'borrow'>;

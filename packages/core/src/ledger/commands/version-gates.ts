@@ -13,6 +13,7 @@ import {
   leaseExtensionVersion,
   nameMatchingVersion,
   personalKeysVersion,
+  policyPartsVersion,
   recoverVersion,
   signInsVersion,
   termsVersion,
@@ -168,6 +169,12 @@ const versionGates: readonly VersionGate[] = [
     stage: 'decode',
     covers: ofKind('configure', 'retireSettings', 'prolongWait'),
     sentence: (version) => `Changed settings need ledger version ${version}.`,
+  },
+  {
+    version: policyPartsVersion,
+    stage: 'decode',
+    covers: ofKind('policyPart'),
+    sentence: (version) => `A policy in several parts needs ledger version ${version}.`,
   },
 ];
 

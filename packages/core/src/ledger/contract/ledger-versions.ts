@@ -126,6 +126,12 @@ export const roleRefusalsVersion = 16;
 /** A directory group may become unread again. Adds `isUnread` of `members`. */
 export const unreadGroupsVersion = 16;
 
+/** A policy may be larger than one command. Adds `policyPart`. */
+export const policyPartsVersion = 16;
+
+/** The limits on personal keys are those that a large customer needs. */
+export const manyKeysVersion = 16;
+
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

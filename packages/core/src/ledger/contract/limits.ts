@@ -31,6 +31,17 @@ export const ledgerLimits = {
    * its wait if that is shorter, free seats are kept for the booking.
    */
   bookingPassedMsMax: 300_000,
+  /**
+   * The size of a policy's text and parsed rules together, as JSON. With the licenses, it must fit the first block of a
+   * snapshot.
+   */
+  policyBytesMax: 12_000_000,
+  /** The longest policy in one command. A longer one needs ledger version 16. */
+  smallPolicyCharsMax: 400_000,
+  /** The length of one part of a policy. At three bytes for each character, it fits a chunk of a snapshot. */
+  policyPartCharsMax: 80_000,
+  /** More parts than a policy of `policyBytesMax` has. */
+  policyPartsMax: 200,
   /** The maximum number of denials that the preview of a policy lists. */
   policyDenialsMax: 100,
   /** The maximum number of reservations that a pool's view lists. Its `reserved` also counts the unlisted ones. */
@@ -87,9 +98,13 @@ export const ledgerLimits = {
   /** The maximum number of administrators. */
   administratorsMax: 1_000,
   /** Names with a personal key; more are rejected `TOO_MANY_USERS`. */
-  personalKeysMax: 10_000,
+  personalKeysMax: 100_000,
+  /** The value that replaces `personalKeysMax` before ledger version 16. */
+  smallPersonalKeysMax: 10_000,
   /** Replaced and removed personal keys that are remembered. The oldest is forgotten first, and stays denied. */
-  formerPersonalKeysMax: 20_000,
+  formerPersonalKeysMax: 200_000,
+  /** The value that replaces `formerPersonalKeysMax` before ledger version 16. */
+  smallFormerPersonalKeysMax: 20_000,
   /** The most names that one command may give a personal key, or remove. */
   usersPerCommandMax: 500,
   /** Sign-ins at one time; one more is rejected `TOO_MANY_SIGN_INS`. */

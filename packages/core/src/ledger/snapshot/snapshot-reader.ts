@@ -18,6 +18,7 @@ import { linkResult, newResult } from '../sessions/remembered-results.ts';
 import { newSession } from '../sessions/sessions.ts';
 import { streamGlobals, unknownSnapshot } from '../state/ledger-globals.ts';
 import { LedgerState } from '../state/ledger-state.ts';
+import { streamPiece, withPiece } from '../state/policy-parts.ts';
 import { type FieldsOf, readRecord } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
 import type { LedgerRecord } from '../state/records.ts';
@@ -26,6 +27,7 @@ import { isSweepLeft } from '../terms/sweep.ts';
 import { ByteReader } from './byte-reader.ts';
 import { directoryTag } from './directory-blocks.ts';
 import { personalKeysTag } from './personal-key-blocks.ts';
+import { policyPartTag } from './policy-part-blocks.ts';
 import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writer.ts';
 
 /** An upper bound for any block. The largest is the first, with the licenses of one command and a policy. */
@@ -48,13 +50,13 @@ export async function readSnapshot(
   for await (const chunk of chunks) {
     const length = pending + chunk.length;
     if (length > buffer.length) {
-      const grown = new Uint8Array(length);
+      const grown = new Uint8Array(Math.max(length, 2 * buffer.length));
       grown.set(buffer.subarray(0, pending));
       buffer = grown;
     }
     buffer.set(chunk, pending);
     const taken = checked(() => takeBlocks(buffer.subarray(0, length), reader));
-    buffer.copyWithin(0, taken, length);
+    if (taken > 0) buffer.copyWithin(0, taken, length);
     pending = length - taken;
   }
   return checked(() => {
@@ -127,6 +129,10 @@ class SnapshotReader {
     }
     if (tag === personalKeysTag && this.#kind < 0) {
       this.#state.personalKeys.readBlock(source);
+      return;
+    }
+    if (tag === policyPartTag && this.#kind < 0) {
+      this.#state.policyParts = withPiece(this.#state.policyParts, streamPiece(source));
       return;
     }
     if (tag !== kinds.pool) this.#fitPools();

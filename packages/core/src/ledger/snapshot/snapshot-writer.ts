@@ -8,6 +8,7 @@ import { firstKinds, kinds } from '../state/record-kinds.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { directoryBlocks } from './directory-blocks.ts';
 import { personalKeyBlocks } from './personal-key-blocks.ts';
+import { policyPartBlocks } from './policy-part-blocks.ts';
 
 /** The magic bytes of the first block. */
 export const snapshotMagic = 'lic ledger';
@@ -46,6 +47,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
   const head = writer.take();
   const members = directoryBlocks(state, writer, blockBytes);
   const keys = personalKeyBlocks(state, writer, blockBytes);
+  const policyParts = policyPartBlocks(state.policyParts, writer);
   const view = new FrozenView(state);
   const kindsInSnapshot = kindsOf(formatOf(state));
   let isAborted = false;
@@ -58,6 +60,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
       for (let at = 0; at < head.length; at += chunkBytesMax) yield head.subarray(at, at + chunkBytesMax);
       yield* members;
       yield* keys;
+      yield* policyParts;
       for (const kind of kindsInSnapshot) {
         for (let block = nextBlock(kind); block !== undefined; block = nextBlock(kind)) yield block;
       }

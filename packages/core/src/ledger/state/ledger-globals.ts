@@ -9,7 +9,6 @@ import {
   acknowledgementsVersion,
   administratorsVersion,
   changedSettingsVersion,
-  foldedNamesVersion,
   formerLicensesVersion,
   frozenWaitVersion,
   incidentsVersion,
@@ -38,6 +37,7 @@ import { type FieldStream, streamPairs } from './field-stream.ts';
 import type { IndexedPolicy } from './indexed-policy.ts';
 import { type OpeningWait, streamOpeningWait } from './opening-wait.ts';
 import { PersonalKeyTable } from './personal-key-table.ts';
+import type { PolicyParts } from './policy-parts.ts';
 import { flag, names } from './record-fields.ts';
 import { streamRivals } from './rival-servers.ts';
 import { TimeSteps } from './time-steps.ts';
@@ -84,16 +84,18 @@ export class LedgerGlobals {
   policyJson = '';
   policyDocument: PolicyDocument | undefined;
   /**
-   * Set only while a prepared `policy` command is applied. License time may end grants before that policy is in force,
+   * Set only while a command with a prepared policy is applied. License time may end grants before that policy is in force,
    * and its tallies have to follow.
    */
   nextPolicy: IndexedPolicy | undefined;
+  /** From ledger version 16 on. */
+  policyParts: PolicyParts | undefined;
   /** The index of the policy's rules. Undefined if the policy has no rules. */
   policy: PolicyIndex | undefined;
   /** The policy's groups of users. Undefined if there never was a policy. */
   userGroups: UserGroups | undefined;
   readonly directory = new DirectoryGroups();
-  readonly personalKeys = new PersonalKeyTable(() => this.version >= foldedNamesVersion);
+  readonly personalKeys = new PersonalKeyTable(() => this.version);
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
   /** Administrators by name, from ledger version 7 on. */

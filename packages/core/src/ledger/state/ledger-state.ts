@@ -374,6 +374,7 @@ export class LedgerState extends LedgerGlobals {
     streamGlobals(sink, this);
     sink.text(this.#licenseDigest);
     if (this.policyJson !== '') sink.text(this.#policyDigest);
+    if (this.policyParts !== undefined) sink.text(this.policyParts.digest);
     if (this.version >= directoryVersion) this.directory.hashInto(sink);
     if (this.version >= personalKeysVersion) sink.text(this.personalKeys.digest());
     sink.end();

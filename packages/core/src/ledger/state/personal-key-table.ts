@@ -1,4 +1,5 @@
 import type { UserNames } from '../../policy/user-names.ts';
+import { foldedNamesVersion, manyKeysVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { KeyStanding } from '../contract/personal-keys.ts';
 import type { FieldStream } from './field-stream.ts';
@@ -43,16 +44,27 @@ export class PersonalKeyTable {
   readonly #byName = new Map<string, readonly StoredKey[]>();
   /** The number of former keys by their spelling. Derived. */
   readonly #formerBySpelling = new Map<string, number>();
-  readonly #keepsSpellingsApart: () => boolean;
+  readonly #ledgerVersion: () => number;
   #names: UserNames | undefined;
   /** The result of `#removedUsers`, until the keys or the spellings change. Derived. */
   #removed: { readonly names: SeatNames; readonly users: ReadonlySet<string> } | undefined;
   readonly #sum = new MultisetHash();
   readonly #hash = new RecordHash();
 
-  /** @param keepsSpellingsApart False under ledger versions that remove keys together if the policy ignores case. */
-  constructor(keepsSpellingsApart: () => boolean) {
-    this.#keepsSpellingsApart = keepsSpellingsApart;
+  /** @param ledgerVersion Returns the active ledger version. */
+  constructor(ledgerVersion: () => number) {
+    this.#ledgerVersion = ledgerVersion;
+  }
+
+  /** The most names that may have a key. */
+  get currentMax(): number {
+    const { personalKeysMax, smallPersonalKeysMax } = ledgerLimits;
+    return this.#ledgerVersion() < manyKeysVersion ? smallPersonalKeysMax : personalKeysMax;
+  }
+
+  get #formerMax(): number {
+    const { formerPersonalKeysMax, smallFormerPersonalKeysMax } = ledgerLimits;
+    return this.#ledgerVersion() < manyKeysVersion ? smallFormerPersonalKeysMax : formerPersonalKeysMax;
   }
 
   get(key: string): StoredKey | undefined {
@@ -104,7 +116,7 @@ export class PersonalKeyTable {
     }
     if (!this.former.has(stored.key)) this.#countFormer(stored, 1);
     this.former.set(stored.key, stored);
-    if (this.former.size <= ledgerLimits.formerPersonalKeysMax) return;
+    if (this.former.size <= this.#formerMax) return;
     const oldest = this.former.values().next().value!;
     this.former.delete(oldest.key);
     this.#countFormer(oldest, -1);
@@ -133,6 +145,11 @@ export class PersonalKeyTable {
     const spelling = this.#spellingOf(name);
     const own = equal.filter((stored) => this.#spellingOf(stored.name) === spelling);
     return own.length > 0 || this.#formerBySpelling.has(spelling) ? own : equal;
+  }
+
+  /** False under ledger versions that remove keys together if the policy ignores case. */
+  #keepsSpellingsApart(): boolean {
+    return this.#ledgerVersion() >= foldedNamesVersion;
   }
 
   #removedUsers(names: SeatNames): ReadonlySet<string> {

@@ -1,5 +1,12 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
-import { listedIssues, policyUnder } from '@lic/core/internal';
+import {
+  fitsOneCommand,
+  ledgerLimits,
+  listedIssues,
+  policyBytes,
+  policyPartsVersion,
+  policyUnder,
+} from '@lic/core/internal';
 import {
   checkPolicy,
   isPolicyInvalid,
@@ -13,7 +20,7 @@ import { commandBytesMax } from '@lic/interfaces';
 export interface ReviewRequest extends PolicyCheckOptions {
   readonly text: string;
   readonly features: readonly LicenseFeature[];
-  /** The active ledger version, which decides whether case is ignored by default. */
+  /** The active ledger version, which decides whether case is ignored by default, and the largest policy. */
   readonly ledgerVersion?: number;
 }
 
@@ -38,7 +45,7 @@ export function review({ text, features, ledgerVersion = 0, ...options }: Review
     const { document, warnings, featureLines, directoryLines = new Map<string, number>() } = reviewPolicy(text);
     const check = (one: PolicyDocument) => checkPolicy(one, features, { ...options, featureLines });
     const issues = [
-      ...sizeIssues(text, document),
+      ...sizeIssues(text, document, ledgerVersion),
       ...ruleIssues(document, policyUnder(ledgerVersion, document, text), check),
     ];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
@@ -69,11 +76,15 @@ function ruleIssues(
   });
 }
 
-/** A log entry has the text and the parsed rules, so very many short rules can exceed it within the other limits. */
-function sizeIssues(text: string, document: PolicyDocument): readonly PolicyIssue[] {
-  const anyTimeMs = 1e12;
-  const bytes = Buffer.byteLength(JSON.stringify({ kind: 'policy', at: anyTimeMs, text, document }));
-  if (bytes <= commandBytesMax) return [];
-  const message = `the file and its rules take up ${bytes} bytes in the log; the limit is ${commandBytesMax}. Replace rules for individual users or hosts with rules for groups.`;
+/** The log has the text and the parsed rules, so very many short rules can exceed its limit within the other limits. */
+function sizeIssues(text: string, document: PolicyDocument, ledgerVersion: number): readonly PolicyIssue[] {
+  const { policyBytesMax, smallPolicyCharsMax } = ledgerLimits;
+  const bytes = policyBytes(text, document);
+  if (bytes > policyBytesMax) {
+    const message = `the file and its rules take up ${bytes} bytes in the log; the limit is ${policyBytesMax}. Replace rules for individual users or hosts with rules for groups.`;
+    return [{ line: 1, message }];
+  }
+  if (ledgerVersion >= policyPartsVersion || fitsOneCommand(text, document)) return [];
+  const message = `the file has ${text.length} characters, and takes up ${bytes} bytes in the log with its rules. More than ${smallPolicyCharsMax} characters or ${commandBytesMax} bytes need ledger version ${policyPartsVersion}, but version ${ledgerVersion} is active. Finish the upgrade first.`;
   return [{ line: 1, message }];
 }

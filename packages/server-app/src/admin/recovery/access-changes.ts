@@ -1,17 +1,29 @@
 // The changes of administrators and of the policy, and the ends of personal keys, in the lost part of a log. A recovery
 // repeats them, so that nobody regains access (guarantee M5 Recovery).
 import type { Ledger, LedgerCommand, UsageLine } from '@lic/core';
-import { adminKeyOf, decodeCommand, encodeCommand, parseActionFields } from '@lic/core/internal';
+import { adminKeyOf, decodeCommand, encodeCommand, parseActionFields, policyCommands } from '@lic/core/internal';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import type { LogEntry, Runtime } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';
+import { revisionOf } from '../audit/policy-revision.ts';
 
-export type AccessChange = Extract<LedgerCommand, { kind: 'admin' | 'policy' | 'userRemove' | 'userRequire' }>;
+export type AccessChange = Extract<
+  LedgerCommand,
+  { kind: 'admin' | 'policy' | 'policyPart' | 'userRemove' | 'userRequire' }
+>;
 
-/** The command that has led to a record, if it changes access. */
-export function accessChangeOf(record: UsageLine): AccessChange | undefined {
+/** The commands that have led to a record, if it changes access. */
+export function accessChangesOf(record: UsageLine): readonly AccessChange[] {
   const at = Date.parse(record.at);
-  if (record.kind === 'policy') return policyChange(at, record.text);
+  return record.kind === 'policy' ? policyChanges(at, record.text) : [personChange(at, record) ?? []].flat();
+}
+
+/** Whether a command is a part of a policy other than the last. It changes nothing by itself. */
+export function isEarlierPart(change: AccessChange): boolean {
+  return change.kind === 'policyPart' && change.textChars === undefined;
+}
+
+function personChange(at: number, record: UsageLine): AccessChange | undefined {
   // The record lacks the key that has replaced another.
   if (record.kind === 'personalKey' && record.change !== 'added')
     return { kind: 'userRemove', at, names: [record.user] };
@@ -23,12 +35,12 @@ export function accessChangeOf(record: UsageLine): AccessChange | undefined {
   return { kind: 'admin', at, name, right: { key, role, ...(until !== undefined && { untilMs: Date.parse(until) }) } };
 }
 
-function policyChange(at: number, text: string): AccessChange | undefined {
+function policyChanges(at: number, text: string): readonly AccessChange[] {
   try {
-    return { kind: 'policy', at, text, document: parsePolicy(text) };
+    return policyCommands(text, parsePolicy(text), revisionOf(text)).map((command) => ({ ...command, at }));
   } catch {
     // Another version has accepted this text. The preview lists the change as lost.
-    return undefined;
+    return [];
   }
 }
 
@@ -37,7 +49,9 @@ export function accessChangesIn(entries: readonly LogEntry[], fromMs: number): r
   return entries.flatMap(({ kind, data }) => {
     try {
       const command = kind === 'command' ? decodeCommand(data) : undefined;
-      return command === undefined || command.at < fromMs ? [] : changesBy(command);
+      if (command === undefined) return [];
+      // The last part of a policy needs the earlier ones, whatever their time.
+      return changesBy(command).filter((change) => change.at >= fromMs || isEarlierPart(change));
     } catch {
       // A later version has written this command.
       return [];
@@ -49,6 +63,7 @@ function changesBy(command: LedgerCommand): readonly AccessChange[] {
   switch (command.kind) {
     case 'admin':
     case 'policy':
+    case 'policyPart':
     case 'userRemove':
     case 'userRequire':
       return [command];

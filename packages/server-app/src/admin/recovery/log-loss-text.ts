@@ -1,4 +1,4 @@
-import type { AccessChange } from './access-changes.ts';
+import { type AccessChange, isEarlierPart } from './access-changes.ts';
 import type { LogLoss } from './log-loss.ts';
 import { type Excerpt, shownMax } from './unshared-records.ts';
 
@@ -23,9 +23,11 @@ export function lossSentence(loss: LogLoss): string {
 /** What is lost and what is repeated, each with what to do about it. */
 export function lossLines(loss: LogLoss): readonly string[] {
   if (!isKnownLoss(loss)) return [];
-  const { records, repeated, administrators } = loss;
+  const { records, administrators } = loss;
+  const repeated = loss.repeated.filter((change) => !isEarlierPart(change));
   const lists = records.lists();
-  const isPolicyRepeated = repeated.filter(({ kind }) => kind === 'policy').length >= lists.policy.count;
+  const policies = repeated.filter(({ kind }) => kind === 'policy' || kind === 'policyPart');
+  const isPolicyRepeated = policies.length >= lists.policy.count;
   const names = administrators.map(({ name, role }) => `${name} (${role})`);
   return [
     ...section('Lost seats', records.seats(), 'Their users must check them out again.'),
@@ -57,7 +59,7 @@ function sourceSentence({ recordedUntilMs, failure }: LogLoss): string {
 }
 
 function changeText(change: AccessChange): string {
-  if (change.kind === 'policy') return 'a policy was applied';
+  if (change.kind === 'policy' || change.kind === 'policyPart') return 'a policy was applied';
   if (change.kind === 'userRemove') return `the personal key of ${change.names.join(', ')} has ended`;
   if (change.kind === 'userRequire') return `personal keys became ${change.on ? 'required' : 'optional'}`;
   const { name, right } = change;

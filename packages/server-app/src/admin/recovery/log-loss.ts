@@ -4,7 +4,7 @@ import { errorMessage, type LogStore, type Runtime, type StoreContents } from '@
 import { isTransient } from '@lic/interfaces/internal';
 import type { UsageOptions } from '../../options/server-options.ts';
 import { recordsAfter } from '../../usage/later-records.ts';
-import { type AccessChange, accessChangeOf, accessChangesIn, repeatAccessChanges } from './access-changes.ts';
+import { type AccessChange, accessChangesIn, accessChangesOf, repeatAccessChanges } from './access-changes.ts';
 import { UnsharedRecords } from './unshared-records.ts';
 
 export interface LogLossParts {
@@ -55,8 +55,7 @@ export async function findLogLoss({ runtime, store, usage }: LogLossParts, conte
     for await (const record of usage === undefined ? [] : recordsAfter(usage, ledger.usage())) {
       records.add(record);
       recordedUntilMs = Date.parse(record.at);
-      const change = accessChangeOf(record);
-      if (change !== undefined) changes.push(change);
+      changes.push(...accessChangesOf(record));
     }
   } catch (error) {
     if (isTransient(error)) throw error;

@@ -5,6 +5,7 @@ import {
   groupChangesInSteps,
   hostWarnings,
   ignoresUserCase,
+  policyCommands,
   policyUnder,
   policyVersionProblem,
   reorderedReservations,
@@ -49,11 +50,14 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const applied = asApplied(context, policy, text);
   const preview = await previewOf(context, applied.document, newGroups);
   const issues = await issuesOf(context, applied, newGroups);
-  // Nothing is awaited between the check and the proposal, and no other policy is in flight.
-  assertUnchanged();
-  await commit({ kind: 'policy', text, document });
+  const revision = revisionOf(text);
+  for (const command of policyCommands(text, document, revision)) {
+    // Nothing is awaited between the check and the proposal, and no other policy is in flight.
+    assertUnchanged();
+    await commit(command);
+  }
   const message = `The policy is now active on all servers, with ${plural(document.rules.length, 'rule')}.`;
-  const facts = { rules: document.rules.length, ...preview, revision: revisionOf(text), ...issues };
+  const facts = { rules: document.rules.length, ...preview, revision, ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
 

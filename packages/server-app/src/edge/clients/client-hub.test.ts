@@ -137,11 +137,11 @@ describe('a greeted connection', () => {
     connection.receive(reload(adminKey, license));
     expect(test.messages).toMatchObject([{ message: { t: 'admin', request: { license } } }]);
     connection.receive(reload('guessed', license));
-    connection.receive(reload(adminKey, 'x'.repeat(protocolLimits.reloadBytesMax)));
+    connection.receive(reload(adminKey, 'x'.repeat(protocolLimits.adminBytesMax)));
     expect(test.messages).toHaveLength(1);
     expect(connection.sent).toMatchObject([
       { code: 'UNAUTHORIZED', id: 5 },
-      { code: 'BAD_MESSAGE', details: { limit: protocolLimits.reloadBytesMax } },
+      { code: 'BAD_MESSAGE', details: { limit: protocolLimits.adminBytesMax } },
     ]);
     const ungreeted = test.connect();
     ungreeted.receive(reload(adminKey, license));

@@ -263,7 +263,7 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
     }
     let message: ClientMessage;
     try {
-      message = decodeClientMessage(frame, sender && protocolLimits.reloadBytesMax);
+      message = decodeClientMessage(frame, sender && protocolLimits.adminBytesMax);
     } catch (error) {
       const details = isLicError(error) ? error.details : {};
       return this.#refuse('BAD_MESSAGE', errorMessage(error), details);

@@ -32,6 +32,16 @@ describe('licenses with the maximum number of features', () => {
     expect(await cluster.during(client.checkout('feature-1'))).toMatchObject({ feature: 'feature-1' });
   });
 
+  it('fit a file with dates and borrowing for each of 5 000', async () => {
+    const cluster = await Cluster.start();
+    const terms = { startsAt: '2020-01-01', graceDays: 14, overdraft: 2, lingerSeconds: 60 };
+    const borrow = { longestSeconds: 604_800, countMax: 10 };
+    const ordinary = features.slice(0, 5000).map((feature) => ({ ...feature, ...terms, borrow }));
+    const license = await cluster.signLicense({ id: 'license-2', features: ordinary });
+    expect(await reload(cluster, cluster.server(2), license)).toMatchObject({ result: { changed: true } });
+    expect(await cluster.during(cluster.client().checkout('feature-5000'))).toMatchObject({ feature: 'feature-5000' });
+  });
+
   it('are loaded from several files', async () => {
     const cluster = await Cluster.start();
     const parts = [0, 1, 2, 3].map((part) => features.slice((part * count) / 4, ((part + 1) * count) / 4));

@@ -24,8 +24,10 @@ export const customerLimits = {
   denialWeight: 0.125,
   /** A policy counts as one more message for each so many characters, since it has to be parsed. */
   policyCharsPerMessage: 50,
-  policyCharsMax: 50_000,
-  policyRulesMax: 1_000,
+  /** The rest of a longer policy counts only toward `policyChars`, so that it does not delay the customer's seats. */
+  policyCharsWeighedMax: 50_000,
+  /** The characters of all policies that are checked or applied. The burst is four of the largest policies. */
+  policyChars: { perSecond: 15_000, burst: 20_000_000 },
   /** A checkout may have to try each pattern. */
   policyPatternsMax: 100,
 } as const;
@@ -48,6 +50,7 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   readonly #messages = new TokenBucket(customerLimits.messages);
   /** Counts only the status and admin requests that are served. */
   readonly #reports = new TokenBucket(customerLimits.messages);
+  readonly #policyChars = new TokenBucket(customerLimits.policyChars);
 
   constructor(parts: CustomerRulesParts) {
     this.#parts = parts;
@@ -120,6 +123,9 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     const isCrowdedOut = message.t === 'admin' && queries.isCrowded;
     if (isCrowdedOut || this.#reports.repaidAtMs > nowMs + customerLimits.delayMsMax)
       return { code: 'BUSY', message: 'Too many status and admin requests for these hosted seats. Try again later.' };
+    const policyChars = message.t === 'admin' ? policyCharsOf(message.request) : 0;
+    if (policyChars > 0 && !this.#policyChars.take(nowMs, policyChars))
+      return { code: 'BUSY', message: 'Too many large policies were sent for these hosted seats. Try again later.' };
     this.#reports.charge(nowMs, weightOf(message), Number.POSITIVE_INFINITY);
     return undefined;
   }
@@ -135,27 +141,21 @@ function refusalOfVerb(admin: AdminMessage): Refusal {
   const { request } = admin;
   const why = whyWithheld(request.verb);
   if (why !== undefined) return { code: 'ADMIN_FAILED', message: why, details: { reason: 'NOT_FOR_HOSTED_SEATS' } };
-  const anonymous = refusalOfAnonymous(admin);
-  if (anonymous !== undefined) return anonymous;
-  const { policyCharsMax } = customerLimits;
-  if (policyCharsOf(request) <= policyCharsMax) return undefined;
-  const message = `A policy for hosted seats may have at most ${policyCharsMax} characters.`;
-  return { code: 'ADMIN_FAILED', message, details: { reason: 'POLICY_INVALID' } };
+  return refusalOfAnonymous(admin);
 }
 
 function problemOfPolicy(document: PolicyDocument): string | undefined {
-  const { policyRulesMax, policyPatternsMax } = customerLimits;
+  const { policyPatternsMax } = customerLimits;
   if (Object.keys(document.directoryGroups ?? {}).length > 0) return "can't use groups from a directory";
-  if (document.rules.length > policyRulesMax) return `may have at most ${policyRulesMax} rules`;
   if (patternCount(document) > policyPatternsMax) return `may have at most ${policyPatternsMax} different patterns`;
   return undefined;
 }
 
 function weightOf(message: ClientMessage): number {
-  const { reportWeight, policyCharsPerMessage } = customerLimits;
+  const { reportWeight, policyCharsPerMessage, policyCharsWeighedMax } = customerLimits;
   if (message.t === 'status') return reportWeight;
   if (message.t !== 'admin') return 1;
-  return reportWeight + policyCharsOf(message.request) / policyCharsPerMessage;
+  return reportWeight + Math.min(policyCharsOf(message.request), policyCharsWeighedMax) / policyCharsPerMessage;
 }
 
 function policyCharsOf(request: AdminMessage['request']): number {

@@ -88,21 +88,32 @@ describe('what a customer may ask', () => {
     const apply = (text: string) => ask({ verb: 'policyApply', text: `policy: 1\n${text}` });
     const names = (count: number, end: string) => Array.from({ length: count }, (_, at) => `u${at}${end}`);
     const patterns = (count: number) => `patterns: true\ngroups:\n  team: [${names(count, '*').join(', ')}]\n`;
-    const rules = names(customerLimits.policyRulesMax + 1, '').map((user) => `      - user: ${user}\n`);
     const refused = (text: string) => ({ t: 'error', message: expect.stringContaining(text) });
     expect(await apply(patterns(customerLimits.policyPatternsMax))).toMatchObject({ t: 'adminAnswer' });
     expect(await apply(patterns(customerLimits.policyPatternsMax + 1))).toMatchObject(
       refused('100 different patterns'),
     );
-    expect(await apply(`features:\n  cad:\n    exclude:\n${rules.join('')}`)).toMatchObject(refused('1000 rules'));
-    expect(await apply('#'.repeat(customerLimits.policyCharsMax + 1))).toMatchObject(refused('50000 characters'));
     expect(await apply('groups:\n  team: { directory: staff }\n')).toMatchObject(refused('from a directory'));
+  });
+
+  it('applies a policy of megabytes, and limits how many it parses', { tags: 'long' }, async () => {
+    const customer = await awake();
+    const ask = await customer.administrator();
+    const text = 'policy: 1\n#'.padEnd(customerLimits.policyChars.burst / 4.5, '#');
+    expect(await ask({ verb: 'policyApply', text })).toMatchObject({ t: 'adminAnswer' });
+    expect(await customer.ask('ann', checkout)).toMatchObject(granted);
+    for (let count = 1; count < 4; count++)
+      expect(await ask({ verb: 'policyCheck', text })).toMatchObject({ t: 'adminAnswer' });
+    expect(await ask({ verb: 'policyCheck', text })).toMatchObject({
+      code: 'BUSY',
+      message: expect.stringContaining('large policies'),
+    });
   });
 
   it('limits costly requests that come over many connections, and still serves seats and the console', async () => {
     const customer = await awake();
     await customer.administrator();
-    const request = { verb: 'policyCheck', text: 'policy: 1\n#'.padEnd(customerLimits.policyCharsMax, '#') };
+    const request = { verb: 'policyCheck', text: 'policy: 1\n#'.padEnd(customerLimits.policyCharsWeighedMax, '#') };
     const check = async () => {
       const client = await customer.connect();
       return customer.until(client.send({ t: 'admin', token: 'the-secret-of-the-administrator', request }));

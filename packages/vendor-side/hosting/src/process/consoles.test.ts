@@ -5,7 +5,6 @@ import { limits } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
-import { customerLimits } from '../customer/customer-rules.ts';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';
 import type { HostingStorage, TenureHolder } from '../storage/hosting-storage.ts';
 import { delayedStorage } from '../storage/testing/delayed-storage.ts';
@@ -257,7 +256,7 @@ it("applies the customer's verbs and limits", async () => {
   await expect(world.until(access.run({ verb: 'backup' }))).rejects.toMatchObject({
     details: { reason: 'NOT_FOR_HOSTED_SEATS' },
   });
-  const text = '#'.repeat(customerLimits.policyCharsMax + 1);
+  const text = 'policy: 1\ngroups: { team: { directory: staff } }';
   await expect(world.until(access.run({ verb: 'policyCheck', text }))).rejects.toMatchObject({
     details: { reason: 'POLICY_INVALID' },
   });

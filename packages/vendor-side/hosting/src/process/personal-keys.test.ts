@@ -271,7 +271,7 @@ describe('an ended key', () => {
     const old = await customer.issue('ann');
     const ann = await customer.dial(await customer.issue('ann'));
     // Four requests of this size count as twice the burst of a customer.
-    const request = { verb: 'policyCheck', text: '#'.repeat(customerLimits.policyCharsMax) };
+    const request = { verb: 'policyCheck', text: '#'.repeat(customerLimits.policyCharsWeighedMax) };
     for (let count = 0; count < 4; count++) {
       const flooder = await customer.dial(old);
       expect(await customer.outcome(flooder.send({ t: 'admin', token, request }))).toBe('UNAUTHORIZED');

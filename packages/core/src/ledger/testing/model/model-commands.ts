@@ -124,6 +124,14 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
         text: `policy ${step.pick}`,
         document: step.policy ?? policies[step.pick % policies.length]!,
       };
+    case 'policyPart': {
+      const document = policies[step.pick % policies.length]!;
+      const part = { kind: 'policyPart', at, revision: `r${step.pick % policies.length}` } as const;
+      const json = JSON.stringify(document);
+      if (step.pick % 3 === 0) return { ...part, part: 0, data: 'text' };
+      if (step.pick % 3 === 1) return { ...part, part: 1, data: json, textChars: 4 };
+      return { ...part, part: 0, data: `text${json}`, textChars: 4 };
+    }
     case 'name': {
       const { feature, version, pick } = step;
       const some = (at: number) => `user-${Math.floor(pick / at) % 3}`;

@@ -45,6 +45,7 @@ const kindArbitrary = fc.oneof(
       'goodbye' as const,
       'install' as const,
       'policy' as const,
+      'policyPart' as const,
       'snapshot' as const,
       'extendLeases' as const,
       'incident' as const,

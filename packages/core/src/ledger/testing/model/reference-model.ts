@@ -1,8 +1,10 @@
+import type { PolicyDocument } from '../../../policy/document.ts';
 import type {
   AssignCommand,
   InitializeCommand,
   InstallCommand,
   LedgerCommand,
+  PolicyPartCommand,
   ResetTimeCommand,
   RevokeCommand,
 } from '../../commands/commands.ts';
@@ -11,6 +13,7 @@ import {
   frozenWaitVersion,
   lastingYieldVersion,
   ledgerVersions,
+  policyPartsVersion,
 } from '../../contract/ledger-versions.ts';
 import { planReset } from '../../terms/reset-plan.ts';
 import { denial } from './model-reasons.ts';
@@ -34,6 +37,8 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
  * state. It has no limits, and ends everything due at once. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelSpellings {
+  #policyParts: readonly PolicyPartCommand[] = [];
+
   constructor(command: InitializeCommand) {
     super(featuresOf(command), command);
     this.ledgerVersion = command.ledgerVersion;
@@ -47,12 +52,31 @@ export class ReferenceModel extends ModelSpellings {
     if (command.kind === 'waited' && this.ledgerVersion < frozenWaitVersion) return rejected('BAD_COMMAND');
     const isOfSettings = ['configure', 'retireSettings', 'prolongWait'].includes(command.kind);
     if (isOfSettings && this.ledgerVersion < changedSettingsVersion) return rejected('BAD_COMMAND');
+    if (command.kind === 'policyPart' && this.ledgerVersion < policyPartsVersion) return rejected('BAD_COMMAND');
     const reply = this.#run(command);
     this.trim();
     const mayServe = (this.isOpen || this.wait !== null) && !this.isYielding;
     do if (mayServe) this.#serveOffers();
     while ((mayServe && (this.#drawForWaiter() || this.#shareWithWaiter())) || this.admitWaiters());
     return reply;
+  }
+
+  #applyPolicy(document: PolicyDocument): ModelReply {
+    this.policy = document;
+    this.#policyParts = [];
+    this.followDomains();
+    this.directory.keepFor(document);
+    this.#passTime();
+    return { kind: 'ok' };
+  }
+
+  #applyPolicyPart(command: PolicyPartCommand): ModelReply {
+    const parts = [...(command.part === 0 ? [] : this.#policyParts), command];
+    if (parts.length !== command.part + 1 || parts[0]?.revision !== command.revision) return rejected('BAD_COMMAND');
+    const whole = parts.map(({ data }) => data).join('');
+    if (command.textChars !== undefined) return this.#applyPolicy(JSON.parse(whole.slice(command.textChars)));
+    this.#policyParts = parts;
+    return { kind: 'ok' };
   }
 
   /** The earliest checkout that waits for a limit, and can join a share without exceeding any, does so. */
@@ -190,11 +214,9 @@ export class ReferenceModel extends ModelSpellings {
         return { kind: 'ok' };
       }
       case 'policy':
-        this.policy = command.document;
-        this.followDomains();
-        this.directory.keepFor(command.document);
-        this.#passTime();
-        return { kind: 'ok' };
+        return this.#applyPolicy(command.document);
+      case 'policyPart':
+        return this.#applyPolicyPart(command);
       case 'members':
         this.directory.change(command);
         this.#passTime();
