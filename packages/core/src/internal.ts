@@ -171,6 +171,7 @@ export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './sche
 export { withoutSchemaKey } from './schema/schema-key.ts';
 export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts';
 export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';
+export { allSteps } from './steps/all-steps.ts';
 export { parseActionFields } from './usage/action-fields.ts';
 export { chainRecord, chainStart, hashesOf } from './usage/chain.ts';
 export { beginsUsageFile, readUsageFileName, usageFileName } from './usage/files.ts';

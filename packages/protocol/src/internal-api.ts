@@ -18,6 +18,8 @@ export {
   type GroupPage,
   grantPageSchema,
   type LicenseFiles,
+  type PoolPage,
+  poolPageSchema,
   queuePageSchema,
   type UserPage,
 } from './api/rows.ts';
@@ -29,6 +31,7 @@ export {
   summarizeFailure,
   summarizeTriad,
   type TriadSummary,
+  totalsOfPools,
 } from './api/site.ts';
 export { endingText, fullText, triadHealths } from './api/site-texts.ts';
 export { type UserEvent, usageSchema } from './api/usage.ts';

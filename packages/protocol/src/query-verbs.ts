@@ -13,6 +13,9 @@ export const queryLimits = {
   historiesMax: 200,
   /** The maximum number of clients whose seats under the policy are asked for at once. */
   clientsMax: 200,
+  /** The maximum number of reservations that are listed for one pool. */
+  reservationsMax: 20_000,
+  reservationsDefault: 100,
   /** The maximum number of steps in a curve. */
   stepsMax: 2_000,
   stepsDefault: 700,
@@ -139,6 +142,25 @@ export const querySchema = z.discriminatedUnion('verb', [
     .strictObject({ verb: z.literal('recoveryPreview') })
     .describe('When each feature would become available after a recovery of the queried server')
     .meta({ role: 'viewer' }),
+  z
+    .strictObject({
+      verb: z.literal('pools'),
+      feature: nameSchema
+        .optional()
+        .describe('only the pools of this feature, and the suites and tokens that serve it'),
+      offset: page.offset,
+      limit: page.limit,
+      reservations: z
+        .int()
+        .min(0)
+        .max(queryLimits.reservationsMax)
+        .optional()
+        .describe(
+          `reservations to list for each pool, by default ${queryLimits.reservationsDefault}, at most ${queryLimits.reservationsMax}`,
+        ),
+    })
+    .describe("Lists the pools with all their details, in the status report's order")
+    .meta({ role: 'viewer', isPublic: true }),
   z
     .strictObject({
       verb: z.literal('grants'),

@@ -203,6 +203,20 @@ export const holderDetails = {
   label: z.string().optional().describe("the request's free text, such as a trace id"),
 };
 
+const poolTotalsSchema = z.object({
+  /** The number of pools. */
+  pools: z.int(),
+  /** The number of pools that are within a licensed period. */
+  licensed: z.int(),
+  /** The sum of `queued`. */
+  queued: z.int(),
+  /** The first few features without a free seat, and the number of all such features. */
+  full: z.array(z.string()),
+  fullCount: z.int(),
+  /** The next time that licensed seats expire: the first feature, and how many features lose seats then. */
+  nextEnd: z.object({ at: z.string(), feature: z.string(), count: z.int() }).optional(),
+});
+
 /** The output of `lic status --json` (docs/reference/administration-requests.md, Every field of a report). */
 export const statusReportSchema = z.object({
   /** Whether the servers have a quorum, and so can grant seats. */
@@ -283,7 +297,7 @@ export const statusReportSchema = z.object({
       lastContact: z.string().optional(),
     }),
   ),
-  /** The seats or units of each feature and version. */
+  /** The seats or units of each feature and version. See also `poolsCut`. */
   pools: z.array(
     z.object({
       feature: z.string(),
@@ -310,6 +324,8 @@ export const statusReportSchema = z.object({
        * like those of holders.
        */
       reservations: z.array(z.object({ by: z.string(), name: z.string(), count: z.int() })).optional(),
+      /** Set if `reservations` is absent or incomplete, although seats are reserved. The query `pools` lists more. */
+      reservationsCut: z.boolean().optional(),
       /**
        * For metered features: the period of the counter. `inUse` units are used and `free` are left until `resetsAt`.
        */
@@ -356,6 +372,10 @@ export const statusReportSchema = z.object({
       tokens: z.array(z.object({ name: z.string(), version: z.string(), tokens: z.int() })).optional(),
     }),
   ),
+  /** Set if more pools exist than the report lists. The query `pools` has the rest, from the offset `pools.length`. */
+  poolsCut: z.boolean().optional(),
+  /** Set with `poolsCut`: figures of all pools, listed or not. */
+  poolTotals: poolTotalsSchema.optional(),
   /** The current grants, including lingering and borrowed seats. See also `grantsCut`. */
   grants: z.array(
     z.object({
@@ -391,6 +411,8 @@ export const statusReportSchema = z.object({
   ),
   /** More grants exist than the report lists. */
   grantsCut: z.boolean(),
+  /** Set with `grantsCut`: the number of all grants. */
+  grantCount: z.int().optional(),
   /** The number of client sessions. */
   sessions: z.int(),
   /** Notices as sentences, without those that `quorum` and `servers` show. */

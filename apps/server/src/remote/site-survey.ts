@@ -1,5 +1,6 @@
 import { parseBySchema } from '@lic/core/internal';
 import type { TransportFactory } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import type { StatusReport } from '@lic/protocol';
 import type { Site } from '@lic/protocol/api';
 import {
@@ -10,6 +11,7 @@ import {
   summarizeTriad,
   type TriadSummary,
 } from '@lic/protocol/internal/api';
+import { runtime } from '@lic/runtime';
 import { askStatus, bestReport, connect, describeFailure } from './requests.ts';
 import type { Access, KnownServer } from './server-list.ts';
 
@@ -19,6 +21,9 @@ const reportTimeoutMs = 3_000;
 const surveyTimeoutMs = 8_000;
 
 const anonymous = (address: string): KnownServer => ({ address, name: '', rank: undefined, token: undefined });
+
+/** A server surveys its site for anybody who asks, and a report may have thousands of pools. */
+const summarize = (report: StatusReport): Promise<TriadSummary> => inSlices(runtime, summarizeTriad(report));
 
 /** The servers of a triad, each at its first address, and the trust in its vendor. */
 export function reachOf({ servers, vendorKeys }: SiteMember, transports: readonly TransportFactory[]) {
@@ -41,7 +46,7 @@ export function surveyTriads(
 ): Promise<SiteTriad[]> {
   const triads = members.map(async (member) => {
     const { vendor, vendorKeys, servers, isOwn } = member;
-    const summary = await (isOwn && ownReport ? ownReport().then(summarizeTriad) : summaryOf(member, transports)).catch(
+    const summary = await (isOwn && ownReport ? ownReport().then(summarize) : summaryOf(member, transports)).catch(
       (error: unknown) => summarizeFailure('unknown', describeFailure(error)),
     );
     return { vendor, vendorKeys, servers, isOwn, ...summary };
@@ -59,7 +64,7 @@ async function summaryOf(member: SiteMember, transports: readonly TransportFacto
     );
   const answers = await askStatus(servers, { ...access, answerTimeoutMs: reportTimeoutMs });
   const report = bestReport(answers);
-  if (report !== undefined) return summarizeTriad(report);
+  if (report !== undefined) return summarize(report);
   const [reason] = answers.flatMap((answer) => ('error' in answer ? [describeFailure(answer.error)] : []));
   return summarizeFailure('unreachable', `No server responded. ${reason}`);
 }

@@ -41,7 +41,7 @@ import { personalKeyViews } from './queries/personal-key-views.ts';
 import { explainPolicy } from './queries/policy-explanation.ts';
 import { previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
-import { viewOverReserved, viewReserved } from './queries/reserved-seats.ts';
+import { viewOverReserved, viewReservations, viewReserved } from './queries/reserved-seats.ts';
 import { seatsAtEnd } from './queries/seats-at-end.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
@@ -185,7 +185,8 @@ export function createLedger(
     formerLicenseHashes: () => state.formerLicenseHashes,
     superseded: (licenses = state.licenses) => supersededAmong(state, licenses),
     pools: (nowMs) => [...viewPools(state, nowMs)],
-    walkPools: () => viewPools(state),
+    walkPools: (nowMs) => viewPools(state, nowMs),
+    reservations: (pool, countMax) => viewReservations(state, pool, countMax),
     surpluses: () => surpluses(state),
     surplusGrants: (feature, version) => surplusGrants(state, feature, version),
     seatsAtEnd: (ids) => seatsAtEnd(state, ids),

@@ -19,6 +19,7 @@ import type {
   OverReservedView,
   PoolView,
   QueueView,
+  ReservationView,
   RivalServer,
   SeatsAtEnd,
   SessionView,
@@ -68,7 +69,9 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
    */
   pools(nowMs?: number): readonly PoolView[];
   /** The pools, iterated lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
-  walkPools(): IterableIterator<PoolView>;
+  walkPools(nowMs?: number): IterableIterator<PoolView>;
+  /** The first `countMax` reservations behind a pool's `reserved`, in the order of their rules. */
+  reservations?(pool: Pick<PoolView, 'feature' | 'version'>, countMax: number): readonly ReservationView[];
   /** The pools that have more seats in use than the license's count and overdraft. O(pools). */
   surpluses?(): readonly SurplusView[];
   /** The ids of a pool's active grants for which its older grants and borrows leave too few seats. Sorts the pool's grants. */

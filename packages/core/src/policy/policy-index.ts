@@ -1,7 +1,7 @@
 import { allSteps } from '../steps/all-steps.ts';
 import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
 import { membershipsOf } from './name-table.ts';
-import { type CountedRule, newCounted, Reservations } from './reservations.ts';
+import { type CountedRule, newCounted, Reservations, ReserveList } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
 import { dimensionOf, type SubjectRule } from './rule-subjects.ts';
 import { UserGroups } from './user-groups.ts';
@@ -18,6 +18,7 @@ export interface FeaturePolicy {
   readonly own: RuleSet;
   /** The rules for every feature (`*`). */
   readonly star: RuleSet;
+  /** The `max` rules that have applied to somebody. */
   readonly counted: Map<SubjectRule, CountedRule>;
   readonly reservations: Reservations;
 }
@@ -47,6 +48,7 @@ export class PolicyIndex {
   readonly #features = new Map<string, FeaturePolicy>();
   readonly #memberships: Memberships;
   readonly #star: RuleSet;
+  readonly #starReserves: ReserveList;
   #last: { readonly feature: string; readonly asker: Asker; readonly verdict: Verdict } | undefined;
 
   constructor(
@@ -64,6 +66,7 @@ export class PolicyIndex {
       set.add(rule);
     }
     this.#star = this.#sets.get('*') ?? new RuleSet();
+    this.#starReserves = new ReserveList(this.#star.reserves);
   }
 
   /** The rules that apply to a feature, and the seats that they count. */
@@ -71,9 +74,8 @@ export class PolicyIndex {
     let found = this.#features.get(feature);
     if (found === undefined) {
       const own = this.#sets.get(feature) ?? new RuleSet();
-      const reserves = [...own.reserves, ...this.#star.reserves].map(newCounted);
-      const counted = new Map(reserves.map((one) => [one.rule, one]));
-      found = { own, star: this.#star, counted, reservations: new Reservations(reserves) };
+      const reservations = new Reservations(new ReserveList(own.reserves), this.#starReserves);
+      found = { own, star: this.#star, counted: new Map(), reservations };
       this.#features.set(feature, found);
     }
     return found;
@@ -248,7 +250,8 @@ function subjectOf({ by, name }: SubjectRule, asker: Asker, { users }: Membershi
   return by === 'user' ? users.names.canonical(asker.user) : asker[by];
 }
 
-function countedOf({ counted }: FeaturePolicy, rule: SubjectRule): CountedRule {
+function countedOf({ counted, reservations }: FeaturePolicy, rule: SubjectRule): CountedRule {
+  if (rule.kind === 'reserve') return reservations.countedOf(rule);
   let found = counted.get(rule);
   if (found === undefined) {
     found = newCounted(rule, -1);

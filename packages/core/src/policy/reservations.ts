@@ -1,4 +1,3 @@
-import { NumberSet } from './number-set.ts';
 import { PrefixSums } from './prefix-sums.ts';
 import type { SubjectRule } from './rule-subjects.ts';
 import { Tally } from './tally.ts';
@@ -19,44 +18,83 @@ export function newCounted(rule: SubjectRule, at: number): CountedRule {
   return { rule, count: rule.count!, tally: new Tally(), at };
 }
 
-/** The reservations of one feature, and the seats that they keep free. */
+/** The `reserve` rules of a feature, or those for every feature, in the order of their lines. */
+export class ReserveList {
+  readonly rules: readonly SubjectRule[];
+  readonly positions: ReadonlyMap<SubjectRule, number>;
+  /** The seats of the rules before each position, and then the seats of all. */
+  readonly #seatsBefore: number[] = [0];
+
+  constructor(rules: readonly SubjectRule[]) {
+    this.rules = rules;
+    this.positions = new Map(rules.map((rule, at) => [rule, at]));
+    for (const [at, { count }] of rules.entries()) this.#seatsBefore.push(this.#seatsBefore[at]! + count!);
+  }
+
+  /** The seats of the rules before a position, which may be outside of the list. */
+  seatsBefore(at: number): number {
+    return this.#seatsBefore[Math.max(0, Math.min(at, this.rules.length))]!;
+  }
+}
+
+/** The seats that one reservation keeps. */
+export interface KeptSeats {
+  readonly rule: SubjectRule;
+  readonly count: number;
+}
+
+/**
+ * The reservations of one feature, and the seats that they keep free. All features share the list of the rules for
+ * every feature, and each stores only the rules that have applied to somebody. So memory does not grow with features
+ * times rules.
+ */
 export class Reservations {
-  readonly #all: readonly CountedRule[];
-  /** Positions of the reservations that are not used up. */
-  readonly #unused: NumberSet;
-  /** The unused seats of each reservation, by its position. */
-  readonly #unusedSeats: PrefixSums;
+  readonly #own: ReserveList;
+  readonly #star: ReserveList;
+  readonly #length: number;
+  /** By position. */
+  readonly #counted = new Map<number, CountedRule>();
+  /** The used seats of each reservation, by its position. */
+  readonly #usedSeats: PrefixSums;
   /** All reserved seats, used or not. */
   readonly total: number;
   /** Reserved seats that the subjects of the rules have not taken. Fewer seats may be free. */
-  kept = 0;
-  #whenUnused: Reservations | undefined;
+  kept: number;
 
-  /** @param all Each rule at its position `at`. */
-  constructor(all: readonly CountedRule[]) {
-    this.#all = all;
-    this.#unused = new NumberSet(all.length);
-    this.#unusedSeats = new PrefixSums(all.length);
-    this.total = all.reduce((sum, { count }) => sum + count, 0);
-    for (const one of all) this.#note(one, 0);
+  constructor(own: ReserveList, star: ReserveList) {
+    this.#own = own;
+    this.#star = star;
+    this.#length = own.rules.length + star.rules.length;
+    this.#usedSeats = new PrefixSums(this.#length);
+    this.total = this.#unusedBefore(this.#length);
+    this.kept = this.total;
   }
 
   /** The same reservations if nobody held a seat. */
   whenUnused(): Reservations {
-    this.#whenUnused ??= new Reservations(this.#all.map(({ rule, at }) => newCounted(rule, at)));
-    return this.#whenUnused;
+    return new Reservations(this.#own, this.#star);
+  }
+
+  /** One of the feature's `reserve` rules, with its tally. */
+  countedOf(rule: SubjectRule): CountedRule {
+    const at = this.#own.positions.get(rule) ?? this.#own.rules.length + this.#star.positions.get(rule)!;
+    const counted = this.#counted.get(at) ?? newCounted(rule, at);
+    this.#counted.set(at, counted);
+    return counted;
   }
 
   /** Changes the tally of a reservation, and updates `kept`. */
   change(counted: CountedRule, change: (tally: Tally) => void): void {
     const unusedBefore = unusedOf(counted);
     change(counted.tally);
-    this.#note(counted, unusedBefore);
+    const used = unusedBefore - unusedOf(counted);
+    this.kept -= used;
+    this.#usedSeats.add(counted.at, used);
   }
 
   /** How many of `free` seats go to a reservation. O(log rules). */
   shareOf({ at }: CountedRule, free: number): number {
-    return reservedShare({ free, ahead: this.#unusedSeats.before(at), unused: unusedOf(this.#all[at]!) });
+    return reservedShare({ free, ahead: this.#unusedBefore(at), unused: this.#unusedAt(at) });
   }
 
   /** How many of `free` seats go to other reservations than `own`. */
@@ -65,36 +103,52 @@ export class Reservations {
   }
 
   /** The first reservation that keeps seats free, other than the first `skipped` seats, and is not one of `own`. */
-  firstExcept(own: readonly { readonly counted: CountedRule }[], skipped = 0): CountedRule | undefined {
-    if (skipped >= this.kept) return undefined;
-    let at = this.#unused.next(this.#positionOf(skipped));
-    while (at !== undefined && own.some(({ counted }) => counted.at === at)) at = this.#unused.next(at + 1);
-    return at === undefined ? undefined : this.#all[at];
+  firstExcept(own: readonly { readonly counted: CountedRule }[], skipped = 0): KeptSeats | undefined {
+    for (const kept of this.between(skipped, this.kept))
+      if (!own.some(({ counted }) => counted.rule === kept.rule)) return kept;
+    return undefined;
   }
 
-  /** The reservations that keep seats free, in the order of the rules. */
-  *unused(): Generator<CountedRule> {
-    for (let at = this.#unused.next(0); at !== undefined; at = this.#unused.next(at + 1)) yield this.#all[at]!;
+  /** Who gets the kept seats from `from` up to `to`, if these are numbered from 0 in the order of the rules. */
+  *between(from: number, to: number): Generator<KeptSeats> {
+    const end = Math.min(to, this.kept);
+    if (from >= end) return;
+    let at = this.#positionOf(from);
+    let ahead = this.#unusedBefore(at);
+    while (ahead < end) {
+      if (this.#unusedAt(at) === 0) at = this.#positionOf(ahead);
+      const unused = this.#unusedAt(at);
+      yield { rule: this.#ruleAt(at), count: Math.min(end, ahead + unused) - Math.max(from, ahead) };
+      ahead += unused;
+      at++;
+    }
+  }
+
+  #ruleAt(at: number): SubjectRule {
+    const { rules } = this.#own;
+    return at < rules.length ? rules[at]! : this.#star.rules[at - rules.length]!;
+  }
+
+  #unusedAt(at: number): number {
+    const counted = this.#counted.get(at);
+    return counted === undefined ? this.#ruleAt(at).count! : unusedOf(counted);
+  }
+
+  #unusedBefore(at: number): number {
+    const seats = this.#own.seatsBefore(at) + this.#star.seatsBefore(at - this.#own.rules.length);
+    return seats - this.#usedSeats.before(at);
   }
 
   /** The position of the reservation that keeps a seat, if the kept seats are numbered from 0. */
   #positionOf(seat: number): number {
     let low = 0;
-    let high = this.#all.length - 1;
+    let high = this.#length - 1;
     while (low < high) {
       const middle = (low + high + 1) >>> 1;
-      if (this.#unusedSeats.before(middle) <= seat) low = middle;
+      if (this.#unusedBefore(middle) <= seat) low = middle;
       else high = middle - 1;
     }
     return low;
-  }
-
-  #note(counted: CountedRule, unusedBefore: number): void {
-    const unused = unusedOf(counted);
-    this.kept += unused - unusedBefore;
-    this.#unusedSeats.add(counted.at, unused - unusedBefore);
-    if (unused > 0) this.#unused.add(counted.at);
-    else this.#unused.delete(counted.at);
   }
 }
 

@@ -35,6 +35,7 @@ const queryPaths: { readonly [Name in Verb['verb']]?: string } = {
   site: '/api/v1/site',
   licenses: '/api/v1/licenses',
   licenseFiles: '/api/v1/licenses/files',
+  pools: '/api/v1/pools',
   grants: '/api/v1/grants',
   queue: '/api/v1/queue',
   denials: '/api/v1/denials',

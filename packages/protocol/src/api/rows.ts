@@ -24,6 +24,14 @@ export const callerSchema = z.object({
     .describe('present if the vendor hosts these seats'),
 });
 
+export const poolPageSchema = pageOf(statusReportSchema.shape.pools.element.omit({ open: true })).extend({
+  next: z.int().optional().describe('the `offset` of the next page; a page with long rows has fewer than `limit`'),
+  licenseHash: z.string().nullable().describe('offsets stay valid as long as this stays the same'),
+});
+
+/** The result of the query `pools`. */
+export type PoolPage = z.infer<typeof poolPageSchema>;
+
 export const licensesSchema = z.object({
   licenses: z.array(
     z.object({

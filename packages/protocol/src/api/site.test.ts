@@ -1,3 +1,4 @@
+import { allSteps } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { notice } from '../notices.ts';
 import type { StatusReport } from '../values.ts';
@@ -12,12 +13,14 @@ const pool = (feature: string, more: Partial<Pool> = {}): Pool => ({
   ...more,
 });
 const summaryOf = (more: Partial<StatusReport>) =>
-  summarizeTriad({
-    ...{ quorum: true, stale: false, degraded: false, inControl: 1, term: 1, open: true, sessions: 0 },
-    ...{ licenseHash: null, licenseTime: day(10), stateHash: null, hashIndex: null, grantsCut: false },
-    ...{ servers: [], pools: [pool('cad')], grants: [], notices: [], noticeDetails: [] },
-    ...more,
-  });
+  allSteps(
+    summarizeTriad({
+      ...{ quorum: true, stale: false, degraded: false, inControl: 1, term: 1, open: true, sessions: 0 },
+      ...{ licenseHash: null, licenseTime: day(10), stateHash: null, hashIndex: null, grantsCut: false },
+      ...{ servers: [], pools: [pool('cad')], grants: [], notices: [], noticeDetails: [] },
+      ...more,
+    }),
+  );
 
 it.each([
   [{}, 'healthy'],

@@ -1,3 +1,4 @@
+import type { SeatStep } from '@lic/core';
 import { paidCount, stepCount } from '@lic/core/internal';
 import * as z from 'zod';
 import { noticeText, publicNotice } from '../notices.ts';
@@ -43,19 +44,44 @@ export type TriadSummary = z.infer<typeof triadSummarySchema>;
 
 type Pool = StatusReport['pools'][number];
 
-/** What the view of the site shows of a triad's report. It contains no names of users. */
-export function summarizeTriad(report: StatusReport): TriadSummary {
+type PoolTotals = NonNullable<StatusReport['poolTotals']>;
+
+const poolsPerStep = 128;
+
+/** Adds up pools, in steps between which other work can run. `timeMs`: license time. */
+export function* totalsOfPools(pools: readonly Pool[], timeMs: number): Generator<void, PoolTotals> {
+  const counts = { pools: 0, licensed: 0, queued: 0 };
+  const full = new Set<string>();
+  let ending = { atMs: Infinity, features: new Set<string>() };
+  for (const pool of pools) {
+    if (++counts.pools % poolsPerStep === 0) yield;
+    counts.queued += pool.queued;
+    const steps = stepsOfPool(pool, timeMs);
+    const isLicensed = steps.slice(0, 1).some(stepCount);
+    if (isLicensed) counts.licensed++;
+    if (isLicensed && pool.free === 0) full.add(pool.feature);
+    const atMs = nextDropMs(steps);
+    if (atMs < ending.atMs) ending = { atMs, features: new Set() };
+    if (atMs === ending.atMs && atMs !== Infinity) ending.features.add(pool.feature);
+  }
+  const totals = { ...counts, full: [...full].slice(0, fullFeaturesMax), fullCount: full.size };
+  const [feature] = ending.features;
+  if (feature === undefined) return totals;
+  return { ...totals, nextEnd: { at: new Date(ending.atMs).toISOString(), feature, count: ending.features.size } };
+}
+
+/** What the view of the site shows of a triad's report, in steps. It contains no names of users. */
+export function* summarizeTriad(report: StatusReport): Generator<void, TriadSummary> {
   const timeMs = Date.parse(report.licenseTime ?? report.asOf ?? '');
-  const pools = Number.isNaN(timeMs) ? [] : report.pools;
-  const licensed = pools.filter((pool) => stepsOfPool(pool, timeMs).slice(0, 1).some(stepCount));
-  const full = [...new Set(licensed.filter(({ free }) => free === 0).map(({ feature }) => feature))];
+  const { pools, licensed, full, fullCount, nextEnd } =
+    report.poolTotals ?? (yield* totalsOfPools(Number.isNaN(timeMs) ? [] : report.pools, timeMs));
   const answering = report.servers.find(({ state }) => state !== 'unreachable')?.addresses ?? [];
   return {
-    health: healthOf(report, pools.length > 0 && licensed.length === 0),
+    health: healthOf(report, pools > 0 && licensed === 0),
     problem: problemOf(report),
-    full: full.slice(0, fullFeaturesMax),
-    fullCount: full.length,
-    nextEnd: nextEndOf(pools, timeMs),
+    full,
+    fullCount,
+    nextEnd,
     consoles: answering.filter((address) => /^wss?:/.test(address)).map((address) => `http${address.slice(2)}/`),
   };
 }
@@ -80,18 +106,8 @@ function problemOf(report: StatusReport): TriadSummary['problem'] {
   return { severity: notice.severity, text: noticeText(publicNotice(notice)) };
 }
 
-function nextEndOf(pools: readonly Pool[], timeMs: number): TriadSummary['nextEnd'] {
-  const ends = pools.map((pool) => ({ feature: pool.feature, atMs: nextDropMs(pool, timeMs) }));
-  const atMs = ends.reduce((earliest, end) => Math.min(earliest, end.atMs), Infinity);
-  const features = new Set(ends.filter((end) => end.atMs === atMs).map(({ feature }) => feature));
-  const [feature] = features;
-  if (feature === undefined || atMs === Infinity) return undefined;
-  return { at: new Date(atMs).toISOString(), feature, count: features.size };
-}
-
 /** When seats of a pool next expire, or their grace period ends. `Infinity` if never. */
-function nextDropMs(pool: Pool, timeMs: number): number {
-  const steps = stepsOfPool(pool, timeMs);
+function nextDropMs(steps: readonly SeatStep[]): number {
   const drop = steps.find((step, at) => {
     const before = steps[at - 1] ?? step;
     return stepCount(step) < stepCount(before) || paidCount(step) < paidCount(before);

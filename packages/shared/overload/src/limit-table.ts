@@ -155,7 +155,7 @@ export const limitTable = {
   lowPriority: {
     totalShare: [0.5, 'all kinds of low-priority work together', 'the shares below shrink in proportion'],
     httpShare: [0.2, 'HTTP requests and responses', waits],
-    reportShare: [0.2, 'sending status reports', waits],
+    reportShare: [0.2, 'making status reports; separately, sending them', waits],
     tokenShare: [0.2, 'checking unknown HTTP tokens', waits],
     timeoutShare: [0.2, 'closing overdue HTTP connections of one port', waits],
     usageShare: [0.2, 'usage summaries and lists of administrative actions', waits],

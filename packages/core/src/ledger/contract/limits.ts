@@ -44,8 +44,6 @@ export const ledgerLimits = {
   policyPartsMax: 200,
   /** The maximum number of denials that the preview of a policy lists. */
   policyDenialsMax: 100,
-  /** The maximum number of reservations that a pool's view lists. Its `reserved` also counts the unlisted ones. */
-  reservationsListedMax: 100,
   /** The maximum length of the label of a checkout or a consumption. */
   labelCharsMax: 256,
   /** The maximum number of holders that a denial names. */

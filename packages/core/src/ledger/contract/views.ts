@@ -156,8 +156,6 @@ export interface PoolView extends PoolOrigin {
    * excess is part of the overdraft.
    */
   readonly reserved?: number;
-  /** The reservations behind `reserved`. The list has at most `reservationsListedMax` entries. */
-  readonly reservations?: readonly ReservationView[];
   /** Set with `reserved` if the reservations, used or not, cover every seat of the count. */
   readonly isFullyReserved?: true;
   /** Seats allowed above the count; absent if 0. */

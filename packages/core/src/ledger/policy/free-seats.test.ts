@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { PoolView } from '../contract/views.ts';
+import type { PoolView, ReservationView } from '../contract/views.ts';
 import { LedgerFixture, type TestClient, type TestFeature } from '../testing/ledger-fixture.ts';
 import { applyRules, newClient, serveQueues, type TestRule } from '../testing/policy-fixture.ts';
 
@@ -51,10 +51,15 @@ const changes = fc.oneof(
   { weight: 6, arbitrary: fc.record({ request: requests }) },
 );
 
+type ShownPool = PoolView & { readonly reservations: readonly ReservationView[] };
+
+const shownPools = ({ ledger }: LedgerFixture): readonly ShownPool[] =>
+  ledger.pools().map((pool) => ({ ...pool, reservations: ledger.reservations?.(pool, Infinity) ?? [] }));
+
 /** Whether the pool has the seats for a request, of those that the status shows as free or as reserved for the user. */
-function offers(pool: PoolView, { user, version, count }: Request, which: 'all' | 'reserved'): boolean {
+function offers(pool: ShownPool, { user, version, count }: Request, which: 'all' | 'reserved'): boolean {
   const served = pool.tokens?.[0] ?? pool.suite?.[0] ?? pool;
-  const own = pool.reservations?.find(({ name }) => name === user)?.count ?? 0;
+  const own = pool.reservations.find(({ name }) => name === user)?.count ?? 0;
   const unreserved = Number(pool.count) + (pool.overdraft ?? 0) - pool.inUse - (pool.reserved ?? 0);
   return served.version >= version && count * (pool.tokens ? price : 1) <= own + (which === 'all' ? unreserved : 0);
 }
@@ -96,15 +101,14 @@ class History {
   }
 
   /** The status under the same terms if every seat were free. */
-  unusedPools(): readonly PoolView[] {
+  unusedPools(): readonly ShownPool[] {
     const unused = new LedgerFixture(this.#license);
     applyRules(unused, this.#policy);
-    return unused.ledger.pools();
+    return shownPools(unused);
   }
 }
 
 function checkFreeSeats(history: History): void {
-  const { ledger } = history.fixture;
   const waiting = history.waiting();
   const unused = history.unusedPools();
   for (const request of waiting) expect(unused.some((pool) => offers(pool, request, 'all'))).toBe(true);
@@ -112,9 +116,9 @@ function checkFreeSeats(history: History): void {
   /** Whether a request gets seats, if these others wait before it. */
   const isOffered = (request: Request, before: readonly Request[]) =>
     unused.some((whenUnused) => {
-      const pool = ledger
-        .pools()
-        .find((one) => one.feature === whenUnused.feature && one.version === whenUnused.version)!;
+      const pool = shownPools(history.fixture).find(
+        (one) => one.feature === whenUnused.feature && one.version === whenUnused.version,
+      )!;
       const isAwaited = before.some((other) => offers(whenUnused, other, 'all'));
       return offers(pool, request, isAwaited ? 'reserved' : 'all');
     });

@@ -163,7 +163,7 @@ it('lets each free seat be taken by those for whom the status shows it, or else 
           (sum, { count, overdraft = 0, inUse }) => sum + Math.max(0, Number(count) + overdraft - inUse),
           0,
         );
-        const shown = pools.flatMap(({ reservations = [] }) => reservations);
+        const shown = pools.flatMap((pool) => fixture.ledger.reservations?.(pool, Infinity) ?? []);
         for (const user of [...Object.keys(groups), 'outsider']) {
           const own = shown.filter(({ name }) => name === user);
           const expected = shown.reduce((left, one) => left - (own.includes(one) ? 0 : one.count), free);

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PolicyRule } from '../../policy/document.ts';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
-import { ledgerLimits } from '../contract/limits.ts';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
 
 /** A ledger whose policy reserves seats of every feature for these users. */
@@ -19,27 +18,21 @@ function reserving(
 }
 
 const reservedIn = ({ ledger }: LedgerFixture) => ledger.pools().map(({ reserved = 0 }) => reserved);
+const listedIn = ({ ledger }: LedgerFixture, countMax = Infinity) =>
+  ledger.pools().map((pool) => ledger.reservations?.(pool, countMax).map(({ name, count }) => `${name} ${count}`));
 
 it('shows free seats as reserved until their subjects take them', () => {
   const fixture = reserving([{ name: 'cad', count: 5 }], { zoe: 4, ann: 1 });
   expect(fixture.pool('cad')).toMatchObject({ inUse: 0, free: 5, reserved: 5 });
   fixture.client('zoe', { user: 'zoe' }).take('cad', { count: 3 });
   fixture.client('ann', { user: 'ann' }).take('cad');
-  expect(fixture.pool('cad')).toMatchObject({
-    free: 1,
-    reserved: 1,
-    reservations: [{ by: 'user', name: 'zoe', count: 1 }],
-  });
+  expect(fixture.pool('cad')).toMatchObject({ free: 1, reserved: 1 });
+  expect(listedIn(fixture)).toEqual([['zoe 1']]);
 });
 
 it('counts a reservation once for all versions, in the highest ones', () => {
   const versions = ['1', '2', '3'].map((version) => ({ name: 'cad', version, count: 2 }));
-  const pools = reserving(versions, { zoe: 1, ann: 2 }).ledger.pools();
-  expect(pools.map(({ reservations }) => reservations?.map(({ name, count }) => `${name} ${count}`))).toEqual([
-    undefined,
-    ['ann 1'],
-    ['zoe 1', 'ann 1'],
-  ]);
+  expect(listedIn(reserving(versions, { zoe: 1, ann: 2 }))).toEqual([[], ['ann 1'], ['zoe 1', 'ann 1']]);
 });
 
 it.each([
@@ -74,9 +67,17 @@ it.each([usableSeatsVersion - 1, usableSeatsVersion])(
   },
 );
 
-it('counts all reservations, and lists a limited number', () => {
-  const count = ledgerLimits.reservationsListedMax + 1;
-  const seats = Object.fromEntries(Array.from({ length: count }, (_, at) => [`user-${at}`, 1]));
-  const pool = reserving([{ name: 'cad', count }], seats).pool('cad');
-  expect([pool?.reserved, pool?.reservations?.length]).toEqual([count, count - 1]);
+it('counts all reservations, and lists as many as are asked for', () => {
+  const fixture = reserving([{ name: 'cad', count: 9 }], { ann: 1, bob: 1, cy: 1, dan: 2, eve: 1 });
+  for (const user of ['bob', 'cy']) fixture.client(user, { user }).take('cad');
+  expect([reservedIn(fixture), listedIn(fixture, 2)]).toEqual([[4], [['ann 1', 'dan 2']]]);
+});
+
+it('counts the use of a reservation for every feature in each feature separately', () => {
+  const fixture = reserving(
+    ['cad', 'cam'].map((name) => ({ name, count: 9 })),
+    { ann: 1, bob: 2 },
+  );
+  fixture.client('ann', { user: 'ann' }).take('cam');
+  expect(listedIn(fixture)).toEqual([['ann 1', 'bob 2'], ['bob 2']]);
 });

@@ -1,6 +1,5 @@
 import type { Reservations } from '../../policy/reservations.ts';
 import { orderedReservationsVersion, usableSeatsVersion } from '../contract/ledger-versions.ts';
-import { ledgerLimits } from '../contract/limits.ts';
 import type { OverReservedView, PoolView, ReservationView } from '../contract/views.ts';
 import { freeSpanOf, type Span } from '../policy/reserve-rules.ts';
 import { freeSeats, isFloating, roomIn } from '../pools/free-seats.ts';
@@ -8,18 +7,38 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
 
 /** The seats of a pool that reservations keep free. */
-export function viewReserved(
+export function viewReserved(state: LedgerState, pool: Pool): Pick<PoolView, 'reserved' | 'isFullyReserved'> {
+  const kept = keptIn(state, pool);
+  if (kept === undefined) return {};
+  const reserved = kept.to - kept.from;
+  return kept.reservations.total >= seatsFrom(state, pool) ? { reserved, isFullyReserved: true } : { reserved };
+}
+
+/** The first `countMax` reservations that keep seats of a pool free, in the order of their rules. */
+export function viewReservations(
   state: LedgerState,
-  pool: Pool,
-): Pick<PoolView, 'reserved' | 'reservations' | 'isFullyReserved'> {
+  { feature, version }: Pick<PoolView, 'feature' | 'version'>,
+  countMax: number,
+): ReservationView[] {
+  const pool = state.features.get(feature)?.pools.find((one) => one.version.text === version);
+  const kept = pool && keptIn(state, pool);
+  const found: ReservationView[] = [];
+  for (const { rule, count } of kept?.reservations.between(kept.from, kept.to) ?? []) {
+    if (found.length === countMax) break;
+    found.push({ by: rule.by, name: rule.name, count });
+  }
+  return found;
+}
+
+/** Which of the seats that the reservations of its feature keep are in this pool. Undefined if none is. */
+function keptIn(state: LedgerState, pool: Pool): (Span & { readonly reservations: Reservations }) | undefined {
   const reservations = state.policy?.of(pool.featureName).reservations;
-  if (reservations === undefined || reservations.kept === 0 || pool.count === Number.POSITIVE_INFINITY) return {};
-  const { from, to } =
+  if (reservations === undefined || reservations.kept === 0 || pool.count === Number.POSITIVE_INFINITY)
+    return undefined;
+  const free =
     state.version < usableSeatsVersion ? unversionedSpanOf(state, pool, reservations.kept) : freeSpanOf(state, pool);
-  const reserved = Math.min(to, reservations.kept) - from;
-  if (reserved <= 0) return {};
-  const view = { reserved, reservations: subjectsOf(reservations, from, from + reserved) };
-  return reservations.total >= seatsFrom(state, pool) ? { ...view, isFullyReserved: true } : view;
+  const to = Math.min(free.to, reservations.kept);
+  return to > free.from ? { reservations, from: free.from, to } : undefined;
 }
 
 /** The seats of a pool and of its feature's higher versions, which reservations take first. */
@@ -47,18 +66,6 @@ function unversionedSpanOf(state: LedgerState, pool: Pool, kept: number): Span {
   const at = pools.indexOf(pool);
   const from = shares.slice(0, at).reduce((sum, seats) => sum + seats, 0);
   return { from, to: from + shares[at]! };
-}
-
-/** The subjects of the kept seats from `from` to `to`, if these seats are numbered in the order of the rules. */
-function subjectsOf(reservations: Reservations, from: number, to: number): ReservationView[] {
-  const found: ReservationView[] = [];
-  for (const counted of reservations.unused()) {
-    const share = reservations.shareOf(counted, to);
-    if (share === 0 || found.length === ledgerLimits.reservationsListedMax) break;
-    const count = share - reservations.shareOf(counted, from);
-    if (count > 0) found.push({ by: counted.rule.by, name: counted.rule.name, count });
-  }
-  return found;
 }
 
 /** The features that have floating seats now, but fewer than the policy reserves. */

@@ -1,7 +1,7 @@
 import type { QueryRequest } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { type PublicFields, personalName, personalText, publicPart } from '../../observe/status/public-fields.ts';
-import { publicGrantFields, publicHolderFields } from '../../observe/status/public-report.ts';
+import { publicGrantFields, publicHolderFields, publicPoolFields } from '../../observe/status/public-report.ts';
 
 type Verb = QueryRequest['verb'];
 
@@ -33,6 +33,7 @@ const publicAnswerFields: { readonly [Name in Verb]?: PublicFields<VerbResult<Na
       supersededBy: true,
     },
   },
+  pools: { rows: publicPoolFields, licenseHash: true },
   grants: { rows: publicGrantFields, counts: {}, next: true },
   queue: { rows: { ...request, id: true, version: true, until: true } },
   denials: {

@@ -16,6 +16,7 @@ import type { AdminOutcome } from '../verbs/verbs.ts';
 import { groupPage } from './group-page.ts';
 import { type LeaderActivityParts, leaderActivity } from './leader-activity.ts';
 import { policySeats } from './policy-seats.ts';
+import { poolPage } from './pool-page.ts';
 import { publicAnswer } from './public-answers.ts';
 import { RecentDenials } from './recent-denials.ts';
 import { RecordQueries, type RecordQueriesParts } from './record-queries.ts';
@@ -132,6 +133,8 @@ export class QueryService {
         return this.#licenseFiles();
       case 'recoveryPreview':
         return this.#recoveryPreview();
+      case 'pools':
+        return sliced(poolPage(this.#parts, query));
       case 'grants':
         return sliced(grantPage({ ledger, activity: await this.#activity() }, query, caller));
       case 'queue':

@@ -1,3 +1,4 @@
+import { allSteps } from '@lic/core/internal';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import { type NextStep, noticeAt, noticeCodes, noticeLine } from '@lic/protocol/internal';
 import { expect, it } from 'vitest';
@@ -7,13 +8,14 @@ const grant = { id: 'g1', feature: 'compare', count: 2, user: 'ann', host: 'ws-1
 const reservation = { by: 'user', name: 'zoe', count: 4 };
 const reportWith = (fields: object) =>
   ({ servers: [], pools: [], grants: [], notices: [], noticeDetails: [], ...fields }) as unknown as StatusReport;
+const publicOf = (report: StatusReport, areNamesPublic: boolean) => allSteps(publicReport(report, areNamesPublic));
 const reportOf = (...notices: readonly Notice[]) =>
-  publicReport(reportWith({ notices: notices.map(noticeLine), noticeDetails: notices }), true);
+  publicOf(reportWith({ notices: notices.map(noticeLine), noticeDetails: notices }), true);
 
 it('shows holders and reservations only if names are public, and never sessions', () => {
   const report = reportWith({ pools: [{ reservations: [reservation] }], grants: [{ ...grant, session: 'secret' }] });
-  expect(publicReport(report, true)).toEqual({ ...report, grants: [grant] });
-  expect(publicReport(report, false)).toMatchObject({
+  expect(publicOf(report, true)).toEqual({ ...report, grants: [grant] });
+  expect(publicOf(report, false)).toMatchObject({
     pools: [{ reservations: [{ ...reservation, name: '***' }] }],
     grants: [{ ...grant, user: '***', host: '***' }],
   });
@@ -21,14 +23,14 @@ it('shows holders and reservations only if names are public, and never sessions'
 
 it("shows the code of a server's trouble, but not its values", () => {
   const troubleCause = { code: 'LOG_DAMAGED', values: { file: '/home/ann/log', offset: 40 } };
-  const { servers } = publicReport(reportWith({ servers: [{ troubleCause }] }), true);
+  const { servers } = publicOf(reportWith({ servers: [{ troubleCause }] }), true);
   expect(servers).toEqual([{ troubleCause: { code: 'LOG_DAMAGED' } }]);
 });
 
 it('leaves out every field that is not declared, except numbers and booleans', () => {
   const added = { text: 'ann', list: ['ann'], byUser: { ann: 1 }, seats: 1, isNew: true };
   const kept = { seats: 1, isNew: true };
-  expect(publicReport(reportWith({ ...added, servers: [added], grants: [added] }), true)).toEqual(
+  expect(publicOf(reportWith({ ...added, servers: [added], grants: [added] }), true)).toEqual(
     reportWith({ ...kept, servers: [kept], grants: [kept] }),
   );
 });
@@ -43,7 +45,7 @@ it('masks a notice unless its code is public, also one of a newer or the unmatch
     { id: 'OF_A_NEWER_SERVER@primary', severity: 'warning' },
     shown,
   ]);
-  const unmatched = publicReport(reportWith({ notices: ['A sentence about ann.'] }), true);
+  const unmatched = publicOf(reportWith({ notices: ['A sentence about ann.'] }), true);
   expect(unmatched.notices).toHaveLength(1);
   expect(JSON.stringify([report, unmatched])).not.toMatch(/\bann\b/);
 });
@@ -72,5 +74,5 @@ it('shows the next steps whole, and the notices that refer to them', () => {
   };
   const noticeDetails = [{ ...notice('OTHER_INSTANCE', ''), seeNextSteps: true }];
   const report = reportWith({ nextSteps: [step], noticeDetails });
-  expect(publicReport(report, false)).toEqual(report);
+  expect(publicOf(report, false)).toEqual(report);
 });

@@ -1,6 +1,7 @@
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import { noticeLine, publicNotice } from '@lic/protocol/internal';
 import { type PublicFields, personalName, personalText, publicPart } from './public-fields.ts';
+import { mapPools } from './report-pools.ts';
 
 /** Whom a grant, a queue entry or a denial is for. */
 export const publicHolderFields = {
@@ -25,6 +26,25 @@ export const publicGrantFields = {
   relayedBy: true,
 } as const satisfies PublicFields<StatusReport['grants'][number]>;
 
+/** Of a pool, only the names in its reservations are private. */
+export const publicPoolFields = {
+  feature: true,
+  version: true,
+  count: true,
+  reservations: { by: true, name: personalName },
+  metered: true,
+  resetsAt: true,
+  startsAt: true,
+  expiresAt: true,
+  graceUntil: true,
+  timeline: { count: true, until: true },
+  named: { until: true },
+  earlyReturns: { until: true },
+  packages: { name: true, count: true },
+  suite: { name: true, version: true },
+  tokens: { name: true, version: true },
+} as const satisfies PublicFields<StatusReport['pools'][number]>;
+
 const publicReportFields: PublicFields<StatusReport> = {
   asOf: true,
   control: { since: true, reason: true, from: true },
@@ -47,29 +67,18 @@ const publicReportFields: PublicFields<StatusReport> = {
     lastContact: true,
   },
   nextSteps: { action: true, server: true, other: true, why: true, keeps: true, command: true, text: true },
-  pools: {
-    feature: true,
-    version: true,
-    count: true,
-    reservations: { by: true, name: personalName },
-    metered: true,
-    resetsAt: true,
-    startsAt: true,
-    expiresAt: true,
-    graceUntil: true,
-    timeline: { count: true, until: true },
-    named: { until: true },
-    earlyReturns: { until: true },
-    packages: { name: true, count: true },
-    suite: { name: true, version: true },
-    tokens: { name: true, version: true },
-  },
+  pools: publicPoolFields,
+  poolTotals: { full: true, nextEnd: { at: true, feature: true } },
   grants: publicGrantFields,
 };
 
-/** The report for callers without a role. */
-export function publicReport(report: StatusReport, areNamesPublic: boolean): StatusReport {
-  return { ...publicPart(report, publicReportFields, areNamesPublic), ...publicNotices(report) };
+/** The report for callers without a role, in steps. */
+export function* publicReport(report: StatusReport, areNamesPublic: boolean): Generator<void, StatusReport> {
+  const pools = yield* mapPools(report.pools, (some) =>
+    publicPart<StatusReport['pools']>(some, publicPoolFields, areNamesPublic),
+  );
+  const rest = publicPart<StatusReport>({ ...report, pools: [] }, publicReportFields, areNamesPublic);
+  return { ...rest, pools, ...publicNotices(report) };
 }
 
 function publicNotices({ notices, noticeDetails }: StatusReport): Pick<StatusReport, 'notices' | 'noticeDetails'> {

@@ -19,7 +19,6 @@ export function poolInReport(
     tokens,
     named,
     earlyReturns,
-    reservations,
     isFullyReserved: _,
     ...pool
   } = view;
@@ -28,7 +27,6 @@ export function poolInReport(
     ...pool,
     ...(timeline === undefined ? { free: 0 } : periodsInReport(timeline, timeMs)),
     ...given({
-      reservations: reservations === undefined ? undefined : [...reservations],
       packages: packages === undefined ? undefined : [...packages],
       suite: suite === undefined ? undefined : [...suite],
       tokens: tokens === undefined ? undefined : [...tokens],

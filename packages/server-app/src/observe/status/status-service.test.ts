@@ -7,7 +7,8 @@ import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';
 import { usualFacts } from '../../cluster/replica/server-facts.test.fixture.ts';
 import { consensusIn } from '../../cluster/replica/server-status.test.fixture.ts';
 import { refuseStaleReport } from '../../hosted/administration.ts';
-import { StatusService, type StatusServiceParts, statusLimits } from './status-service.ts';
+import { statusLimits } from './status-limits.ts';
+import { StatusService, type StatusServiceParts } from './status-service.ts';
 
 const facts = usualFacts('standby');
 

@@ -1,19 +1,15 @@
-import type { GrantView } from '@lic/core';
-import { isCancellationMark, oldestReleaseFor } from '@lic/core/internal';
-import type { ConsensusTiming, PeerId } from '@lic/interfaces';
-import { SharedWork } from '@lic/overload';
+import { oldestReleaseFor } from '@lic/core/internal';
+import type { ConsensusStatus, ConsensusTiming, PeerId } from '@lic/interfaces';
+import type { SharedWork } from '@lic/overload';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import {
   type ControlChange,
   nextSteps,
   noticeAt,
   noticeLine,
-  statusReportSchema,
   type TriadSituation,
   withServerNotices,
 } from '@lic/protocol/internal';
-import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
-import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
@@ -27,16 +23,19 @@ import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { pendingSettingNotices } from './pending-settings.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
+import { grantsInReport, type ReportGrantsParts } from './report-grants.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
-import { grantInReport, poolInReport } from './report-rows.ts';
-import { reservationNotices } from './reservation-notices.ts';
+import { licenseTimeOf, parseReport, poolsInReport } from './report-pools.ts';
+import { ReportWork } from './report-work.ts';
 import { ServerSurvey, type ServerSurveyParts, serverWaitMs } from './server-survey.ts';
-import { staleRuleNotices } from './stale-rule-notices.ts';
+import { noticesOfTerms, type TermNoticesParts } from './term-notices.ts';
 import { type TriadSituationParts, triadSituationOf } from './triad-situation.ts';
 
 export interface StatusServiceParts
   extends Pick<ServerContext, 'runtime' | 'logger' | 'ledger' | 'sightings'>,
     Pick<ServerSurveyParts, 'calls' | 'timing' | 'facts' | 'addresses' | 'relayed'>,
+    Pick<ReportGrantsParts, 'relayedBy' | 'freeInMs'>,
+    Pick<TermNoticesParts, 'adviceFor'>,
     Pick<TriadSituationParts, 'logRules'> {
   readonly peers: ServerSurveyParts['peers'] & TriadSituationParts['peers'];
   readonly clock: ServerSurveyParts['clock'] & Pick<ServerContext['clock'], 'stampMs'>;
@@ -56,23 +55,33 @@ export interface StatusServiceParts
   readonly controlChanges?: () => ControlChange[];
   /** The components' notices about the triad as a whole. */
   readonly notices: () => readonly Notice[];
-  /** Rewords the advice of the notices about the licenses in force. */
-  readonly adviceFor?: (notice: Notice) => string | undefined;
-  /** The stand-by that relays the client of a session to this server. */
-  readonly relayedBy: (session: string) => PeerId | undefined;
-  /** See `ClientActivity.freeInMs`; undefined unless this server is the leader. */
-  readonly freeInMs?: (grant: GrantView) => number | undefined;
 }
 
-/** Bounds of a report. */
-export const statusLimits = {
-  grantsMax: 1_000,
-  /** The shortest time between two reports, ms. */
-  everyMs: 100,
-} as const;
+/**
+ * How long the leader may take for its report, ms. It may have to finish another report first, and its pools take longer
+ * with larger licenses.
+ */
+function leaderWaitMs(timing: ConsensusTiming, licenseTexts: readonly string[]): number {
+  const licenseChars = licenseTexts.reduce((sum, { length }) => sum + length, 0);
+  return 2 * serverWaitMs(timing) + 500 + 200 * Math.floor(licenseChars / 100_000);
+}
 
-/** How long the leader may take for its report, ms. It may have to finish another report first. */
-const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timing) + 500;
+/** What a report is made from, besides the ledger. */
+interface Occasion {
+  /** The leader has passed a read barrier. */
+  readonly isFresh: boolean;
+  /** The status of consensus before the survey. */
+  readonly before: ConsensusStatus | undefined;
+  readonly survey: Awaited<ReturnType<ServerSurvey['take']>>;
+}
+
+/** What has been read from the ledger for a report. */
+interface LedgerFacts {
+  readonly termNotices: readonly Notice[];
+  /** License time. */
+  readonly timeMs: number;
+  readonly openFeatures: number;
+}
 
 /**
  * Makes the reports of `lic status`. The leader makes them behind a read barrier, whichever server is asked. Without a
@@ -81,6 +90,7 @@ const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timin
 export class StatusService {
   readonly #parts: StatusServiceParts;
   readonly #survey: ServerSurvey;
+  readonly #work: ReportWork;
   readonly #reports: SharedWork<RenderedReport>;
   readonly #ownReports: SharedWork<StatusReport>;
   #isLeaderKnown = false;
@@ -100,12 +110,11 @@ export class StatusService {
       this.#noteLeader();
       this.#onStatusChange?.();
     });
-    this.#reports = new SharedWork(
-      runtime,
-      statusLimits.everyMs,
-      async () => new RenderedReport(await this.#report(), parts.areNamesPublic),
+    this.#work = new ReportWork(runtime, parts.nextQuerySlice);
+    this.#reports = this.#work.shared(
+      async () => new RenderedReport(await this.#report(), this.#work, parts.areNamesPublic),
     );
-    this.#ownReports = new SharedWork(runtime, statusLimits.everyMs, () => this.#own());
+    this.#ownReports = this.#work.shared(() => this.#own());
     parts.calls.handle('status.facts', () => parts.facts());
     parts.calls.handle('status.report', async () => await this.#ownReports.next());
   }
@@ -129,13 +138,13 @@ export class StatusService {
   /** `isFull`: users and hosts are not masked. Throws only what `checkReport` throws. */
   async report(isFull: boolean): Promise<StatusReport> {
     const report = await this.#forCaller();
-    return isFull ? report.full : report.masked;
+    return isFull ? report.full : report.masked();
   }
 
   /** The same report as JSON, which is encoded once for all who share the report. */
   async reportText(isFull: boolean): Promise<string> {
     const report = await this.#forCaller();
-    return isFull ? report.fullText : report.maskedText;
+    return isFull ? report.fullText() : report.maskedText();
   }
 
   /** A report for its notices. The leader leaves out pools and grants, which take long with many features. */
@@ -169,7 +178,7 @@ export class StatusService {
    * because a borrow waits for the report.
    */
   #reportOf(leader: PeerId): Promise<StatusReport | undefined> {
-    const { runtime, status, calls, timing } = this.#parts;
+    const { runtime, status, calls, timing, ledger } = this.#parts;
     return new Promise((resolve) => {
       const giveUp = (): void => resolve(undefined);
       this.#onStatusChange = () => {
@@ -178,9 +187,9 @@ export class StatusService {
         runtime.setTimer(timing.roundMs, giveUp, { keepAlive: false });
       };
       calls
-        .call(leader, 'status.report', null, leaderWaitMs(timing))
-        .then((answer) => resolve(statusReportSchema.parse(answer)))
-        .catch(giveUp);
+        .call(leader, 'status.report', null, leaderWaitMs(timing, ledger.licenseTexts()))
+        .then((answer) => this.#work.run(parseReport(answer)))
+        .then(resolve, giveUp);
     });
   }
 
@@ -197,11 +206,35 @@ export class StatusService {
   }
 
   async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {
-    const { ledger, clock, status, roster, relayedBy, freeInMs } = this.#parts;
-    const before = status.consensus?.status();
+    const before = this.#parts.status.consensus?.status();
     const survey = await this.#survey.take();
-    const { gathered, rows, lost } = survey;
     await this.#parts.nextQuerySlice?.();
+    return this.#work.run(this.#compose({ isFresh, before, survey }, hasSeats));
+  }
+
+  /** Commands may be applied between the steps. A report with few pools reads the ledger in a single step. */
+  *#compose(occasion: Occasion, hasSeats: boolean): Generator<void, StatusReport> {
+    const { ledger, clock } = this.#parts;
+    for (;;) {
+      const license = ledger.license();
+      const termNotices = yield* noticesOfTerms(this.#parts, licenseTimeOf(ledger, clock));
+      const timeMs = licenseTimeOf(ledger, clock);
+      const openFeatures = new Set(this.#parts.openFeatures?.());
+      const report = this.#withoutSeats(occasion, { termNotices, timeMs, openFeatures: openFeatures.size });
+      const seats = hasSeats && {
+        ...grantsInReport(this.#parts),
+        ...(yield* poolsInReport(ledger, timeMs, openFeatures)),
+      };
+      if (ledger.license() === license) return { ...report, ...seats };
+    }
+  }
+
+  #withoutSeats(
+    { isFresh, before, survey }: Occasion,
+    { termNotices, timeMs, openFeatures }: LedgerFacts,
+  ): StatusReport {
+    const { ledger, status, roster } = this.#parts;
+    const { gathered, rows, lost } = survey;
     const paths = pathsOf(roster.servers, gathered);
     const redundancy = redundancyOf({
       roster,
@@ -223,18 +256,8 @@ export class StatusService {
     if (common?.isSame === false) this.#noteDifference(common.index);
     const inControl = isFresh ? servers.find((endpoint) => endpoint.id === leader) : undefined;
     const nameOf = (id: PeerId | undefined): string | undefined => servers.find((one) => one.id === id)?.name;
-    const license = ledger.license();
-    // The ledger's own time is that of its last command, which may be days ago.
-    const timeMs = Math.max(summary.licenseTimeMs, clock.stampMs());
     // Until it finds a leader, a restarted server has the time of its snapshot. Borrowers check their clocks against the report.
     const presentMs = isFresh || this.#hasKnownLeader ? timeMs : Math.max(timeMs, this.#parts.runtime.now());
-    const grants = [];
-    for (const grant of hasSeats ? ledger.grants() : []) {
-      if (grants.length === statusLimits.grantsMax) break;
-      const leftMs = grant.state === 'ending' ? freeInMs?.(grant) : undefined;
-      const endingUntilMs = leftMs === undefined ? undefined : clock.stampMs() + leftMs;
-      grants.push(grantInReport(grant, { relayedBy: nameOf(relayedBy(grant.session)), endingUntilMs }));
-    }
     const control = isFresh ? this.#parts.control() : undefined;
     const oldestRelease = isFresh ? oldestReleaseFor(summary.ledgerVersion) : undefined;
     const controlChanges = this.#parts.controlChanges?.() ?? [];
@@ -247,12 +270,7 @@ export class StatusService {
     const notices = [
       ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
       ...(history === undefined ? [] : [history]),
-      ...[...featureExpiryNotices(license, timeMs), ...supersededNotices(ledger)].map((one) => ({
-        ...one,
-        advice: this.#parts.adviceFor?.(one) ?? one.advice,
-      })),
-      ...reservationNotices(ledger),
-      ...staleRuleNotices(ledger, timeMs),
+      ...termNotices,
       ...(isFresh ? heldUpgradeNotices(summary.ledgerVersion, [...gathered.values()]) : []),
       ...(isFresh
         ? pendingSettingNotices(
@@ -280,10 +298,6 @@ export class StatusService {
     }));
     // The public report finds the details of a sentence by its words.
     const adviceById = new Map(details.map(({ id, advice }) => [id, advice]));
-    const openFeatures = new Set(this.#parts.openFeatures?.());
-    const pools = (hasSeats ? ledger.pools(timeMs) : [])
-      .filter(({ feature, version }) => !isCancellationMark(feature, version))
-      .map((pool) => poolInReport(pool, license, timeMs));
     return {
       quorum: isFresh,
       stale: !isFresh,
@@ -298,14 +312,14 @@ export class StatusService {
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
-      ...(openFeatures.size > 0 && { openFeatures: openFeatures.size }),
+      ...(openFeatures > 0 && { openFeatures }),
       ...(summary.isYielding && { yieldsTo: summary.rivals.flatMap(({ server }) => nameOf(server) ?? []) }),
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,
-      pools: pools.map((pool) => (openFeatures.has(pool.feature) ? { ...pool, open: true } : pool)),
-      grants,
-      grantsCut: summary.grants > grants.length,
+      pools: [],
+      grants: [],
+      grantsCut: summary.grants > 0,
       sessions: summary.sessions,
       notices: notices.map((one) => noticeLine({ ...one, advice: adviceById.get(one.id) ?? one.advice })),
       noticeDetails: withAcknowledgements(details, ledger.acknowledgements()),

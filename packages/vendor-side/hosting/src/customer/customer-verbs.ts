@@ -5,6 +5,7 @@ type Verb = AdminRequest['verb'];
 /** The admin verbs that a customer's administrators may use, each with the role that it needs. No other is served. */
 export const customerVerbs: readonly Verb[] = [
   // Seats and their holders.
+  'pools',
   'grants',
   'queue',
   'denials',

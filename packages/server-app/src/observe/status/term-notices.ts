@@ -1,0 +1,29 @@
+import type { Ledger } from '@lic/core';
+import type { Notice } from '@lic/protocol';
+import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
+import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
+import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
+import { reservationNotices } from './reservation-notices.ts';
+import { staleRuleNotices } from './stale-rule-notices.ts';
+
+export interface TermNoticesParts {
+  readonly ledger: Pick<Ledger, 'license' | 'policy' | 'superseded' | 'overReserved'>;
+  /** Rewords the advice of the notices about the licenses in force. */
+  readonly adviceFor?: (notice: Notice) => string | undefined;
+}
+
+/** The notices about the licenses and the policy, in steps, since they read all features and rules. */
+export function* noticesOfTerms(
+  { ledger, adviceFor }: TermNoticesParts,
+  timeMs: number,
+): Generator<void, readonly Notice[]> {
+  LicenseTimelines.of(ledger.license());
+  yield;
+  const ofLicenses = [...featureExpiryNotices(ledger.license(), timeMs), ...supersededNotices(ledger)];
+  yield;
+  const overReserved = reservationNotices(ledger);
+  yield;
+  const stale = staleRuleNotices(ledger, timeMs);
+  yield;
+  return [...ofLicenses.map((one) => ({ ...one, advice: adviceFor?.(one) ?? one.advice })), ...overReserved, ...stale];
+}
