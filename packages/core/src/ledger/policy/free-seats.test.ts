@@ -109,6 +109,7 @@ class History {
 }
 
 function checkFreeSeats(history: History): void {
+  const { ledger } = history.fixture;
   const waiting = history.waiting();
   const unused = history.unusedPools();
   for (const request of waiting) expect(unused.some((pool) => offers(pool, request, 'all'))).toBe(true);
