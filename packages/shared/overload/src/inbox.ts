@@ -67,6 +67,7 @@ export class Inbox implements MessageSource {
   #isReading = true;
   #inFlight = 0;
   #isPaused = false;
+  #isParked = false;
   #isThrottled = false;
   /** The rate limit of the messages that change no seat. */
   #bucket: TokenBucket | undefined;
@@ -96,7 +97,12 @@ export class Inbox implements MessageSource {
   get #mayHandle(): boolean {
     const allowed = this.#group.policy.requestsPerConnection();
     const inFlightMax = this.hasSession ? allowed : Math.min(allowed, limits.messages.withoutSessionInFlightMax);
-    return !this.#isPaused && !this.#isThrottled && this.#delay === undefined && this.#inFlight < inFlightMax;
+    return !this.#isSuspended && !this.#isThrottled && this.#inFlight < inFlightMax;
+  }
+
+  /** Whether all messages wait, even heartbeats. */
+  get #isSuspended(): boolean {
+    return this.#isPaused || this.#isParked || this.#delay !== undefined;
   }
 
   /** Handles a received message at once if the limits allow it, and queues it otherwise. */
@@ -170,6 +176,23 @@ export class Inbox implements MessageSource {
     this.#scheduleIfReady();
   }
 
+  /**
+   * Takes back the message that the owner was asked to handle. It waits for {@link Inbox.unpark}, and so do all later
+   * messages and the end of the connection.
+   */
+  park(message: Message): void {
+    this.#isParked = true;
+    this.#waiting ??= [];
+    this.#waiting.unshift(message);
+    this.#countWaiting(message.length + limits.memory.messageOverheadChars);
+  }
+
+  /** Lets the scheduler pass the parked messages to the owner, in the order of their arrival. */
+  unpark(): void {
+    this.#isParked = false;
+    this.#scheduleIfReady();
+  }
+
   /** While this is on, only heartbeats are handled. */
   setThrottled(on: boolean): void {
     this.#isThrottled = on;
@@ -200,7 +223,7 @@ export class Inbox implements MessageSource {
    * behind them if the disks are slow, or if they are throttled. The rate limits and the time slice still apply to it.
    */
   #mayOvertake(message: Message): boolean {
-    if (!this.hasSession || this.#isPaused || this.#delay !== undefined) return false;
+    if (!this.hasSession || this.#isSuspended) return false;
     const { scheduler, policy } = this.#group;
     const requestsWait = this.#isThrottled || scheduler.isFull || this.#inFlight >= policy.requestsPerConnection();
     return requestsWait && scheduler.hasTime(this.hasSession) && this.#owner.isHeartbeat?.(message) === true;

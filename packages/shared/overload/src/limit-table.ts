@@ -77,6 +77,11 @@ export const limitTable = {
     inFlightMax: [1_024, 'requests in flight across all clients', waits],
     assignmentsInFlightMax: [1_024, 'freed seats that are being assigned to queued checkouts', waits],
     withoutSessionInFlightMax: [4, 'requests in flight of a connection without a session', waits],
+    parkedMsMax: [
+      750,
+      'how long after its election a server parks requests, within the `memory` limits for waiting messages, since clients reconnect after 1 s without a response',
+      '`NOT_IN_CONTROL` or `NOT_READY` until it serves',
+    ],
   },
   rates: {
     withoutSession: [{ perSecond: 1, burst: 3 }, 'messages of a connection without a session', '`address` applies'],

@@ -1,6 +1,8 @@
-import type { WelcomeMessage } from '@lic/protocol';
+import type { ServerState, WelcomeMessage } from '@lic/protocol';
 import type { ServerMessage } from '@lic/protocol/internal';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
+import { isOverHttp } from '../../edge/clients/over-http.ts';
+import type { RequestParking } from '../../edge/clients/request-parking.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
 import type { ServerStatus } from '../replica/server-status.ts';
 
@@ -10,6 +12,7 @@ type ControlMessage = Extract<ServerMessage, { t: 'control' }>;
 export interface LeaderAnnouncerParts {
   readonly status: ServerStatus;
   readonly relays: Pick<Relays, 'isOpen' | 'hasHolderFields'>;
+  readonly parking: Pick<RequestParking, 'isActive'>;
   readonly broadcast: (message: ControlMessage) => void;
 }
 
@@ -20,6 +23,7 @@ export interface LeaderAnnouncerParts {
 export class LeaderAnnouncer {
   readonly #parts: LeaderAnnouncerParts;
   #announced = '';
+  #announcedState: ServerState | undefined;
 
   constructor(parts: LeaderAnnouncerParts) {
     this.#parts = parts;
@@ -27,14 +31,16 @@ export class LeaderAnnouncer {
   }
 
   #announce(): void {
-    const { status, broadcast } = this.#parts;
+    const { status, parking, broadcast } = this.#parts;
     const { state, term, leader } = status.view();
-    // A client that came before sessions are served would be turned away.
-    if (state === 'in-control' && !status.isServing) return;
-    const message = this.#message();
-    const announced = `${state} ${term} ${leader} ${message.relays} ${message.avoid} ${message.holderFields}`;
+    // A client that came now would be turned away, so an early announcement is withdrawn, and no other is made.
+    const turnsAway = state === 'in-control' && !status.isServing && !parking.isActive;
+    if (turnsAway && this.#announcedState !== 'in-control') return;
+    const message = this.#message(turnsAway ? 'candidate' : this.#state);
+    const announced = `${message.state} ${term} ${leader} ${message.relays} ${message.avoid} ${message.holderFields}`;
     if (announced === this.#announced) return;
     this.#announced = announced;
+    this.#announcedState = message.state;
     broadcast(message);
   }
 
@@ -43,9 +49,12 @@ export class LeaderAnnouncer {
     link.send(this.#message());
   }
 
-  /** Sends a new client what has changed while its welcome was being written and signed. */
+  /**
+   * Sends a new client what has changed while its welcome was being written and signed. An early announcement follows
+   * the welcome in the same way, since tools read the server's true state from the welcome.
+   */
   announceChanges(link: ClientLink, { state, term, control, relays, avoid, holderFields }: WelcomeMessage): void {
-    const now = this.#message();
+    const now = this.#message(isOverHttp(link) ? this.#parts.status.view().state : this.#state);
     const isSame = state === now.state && term === now.term && control?.key === now.control?.key;
     if (!isSame || relays !== now.relays || avoid !== now.avoid || holderFields !== now.holderFields) link.send(now);
   }
@@ -60,9 +69,15 @@ export class LeaderAnnouncer {
     if (relays !== undefined) link.send({ ...message, relays });
   }
 
-  #message(): ControlMessage {
+  /** The state that clients are told: `in-control` as soon as this server takes their requests. */
+  get #state(): ServerState {
+    const { status, parking } = this.#parts;
+    return parking.isActive ? 'in-control' : status.view().state;
+  }
+
+  #message(state: ServerState = this.#state): ControlMessage {
     const { status, relays } = this.#parts;
-    const { state, term } = status.view();
+    const { term } = status.view();
     return {
       t: 'control',
       state,

@@ -103,6 +103,16 @@ export class ServerStatus {
     return known === null ? null : hintOf(this.#parts.roster.find(known));
   }
 
+  /** The term that this server has won and does not serve yet, if clients may already be told so. */
+  get comingTerm(): number | undefined {
+    if (this.isServing) return undefined;
+    const { state, term, leader } = this.view();
+    const isElected = leader === this.#parts.peers.self && (state === 'candidate' || state === 'in-control');
+    if (!isElected) return undefined;
+    // The ledger may still be behind the log, and clients fail some calls if a leader denies them the holder fields.
+    return this.#parts.ledger.summary().ledgerVersion >= holderFieldsVersion ? term : undefined;
+  }
+
   /** Whether another process has the same identity. */
   get isDuplicated(): boolean {
     return this.hasDuplicate || this.#parts.peers.identityInUse;

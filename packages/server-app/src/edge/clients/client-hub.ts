@@ -15,6 +15,7 @@ export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 's
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
+  readonly parking: HubLinkParts['parking'];
   readonly limits: LimitedOptions;
   /** The key under which a client's address counts in the limits of one address. */
   readonly limitKeyOf: (address: string) => string;
@@ -51,6 +52,7 @@ export class ClientHub {
         servesSessions: () => parts.servesSessions(),
         requestsPerConnection: () => clientLimit(parts.limits, 'requestsPerConnection'),
       }),
+      parking: parts.parking,
       denials: new DenialThrottleGroup(parts.runtime),
       unread: new MemoryLimit(
         () => clientLimit(parts.limits, 'unreadChars'),

@@ -22,8 +22,10 @@ import { pageRefusal } from '@lic/protocol/internal/api';
 import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './client-link.ts';
 import { hostOf } from './host-of.ts';
 import type { Notifications } from './notifications.ts';
+import { isOverHttp } from './over-http.ts';
 import { errorReply, wrongToken } from './refusals.ts';
 import { RelayWindow } from './relay-window.ts';
+import type { RequestParking } from './request-parking.ts';
 import type { WebPages } from './web-pages.ts';
 
 /**
@@ -59,6 +61,7 @@ export interface HubLinkParts {
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly inboxes: InboxGroup;
+  readonly parking: Pick<RequestParking, 'isActive' | 'park'>;
   readonly denials: DenialThrottleGroup;
   readonly unread: UnreadAnswers;
   readonly pages: WebPages;
@@ -279,6 +282,10 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
     if (this.isGreeted) {
       this.#badMessages = 0;
       if (isAdministrative(message) && !this.#mayAdminister) return this.#refusePage(message);
+      if (this.#mustPark(message)) {
+        this.#parts.parking.park(this.#inbox, frame);
+        return undefined;
+      }
       this.#charge(message);
       return this.#parts.handlers.message(this, message);
     }
@@ -286,9 +293,14 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
     return this.#refuse('HELLO_EXPECTED', text, message);
   }
 
+  /** An HTTP caller has not followed an announcement, and is told to retry on any server. */
+  #mustPark({ t }: ClientMessage): boolean {
+    return this.#parts.parking.isActive && !needsNoLeader.has(t) && !isOverHttp(this);
+  }
+
   #charge({ t }: ClientMessage): void {
     if (this.#isServed && !changesNoSeat.has(t)) return;
-    if (!this.#isServed && !getsNoRelayedAnswer.has(t) && this.#relayWindow?.take() === true) return;
+    if (!this.#isServed && !needsNoLeader.has(t) && this.#relayWindow?.take() === true) return;
     if (t === 'heartbeat' && this.#queueHeartbeats > 0) this.#queueHeartbeats--;
     else this.#inbox.charge();
   }
@@ -337,8 +349,8 @@ export class HubLink implements ClientLink, InboxOwner, DenialOwner {
 }
 
 const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'processesEnded', 'status', 'admin']);
-/** The messages for which a standby relays no answer. */
-const getsNoRelayedAnswer: ReadonlySet<ClientMessage['t']> = new Set(['processesEnded', 'status', 'admin']);
+/** The messages that await no answer from the leader's session service. */
+const needsNoLeader: ReadonlySet<ClientMessage['t']> = new Set(['processesEnded', 'status', 'admin']);
 
 function isOfType(frame: Frame, type: ClientMessage['t']): boolean {
   // The search spares most other messages a second decoding.

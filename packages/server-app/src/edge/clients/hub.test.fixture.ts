@@ -118,6 +118,7 @@ export function makeHub(runtime: VirtualRuntime, limitKeyOf = (address: string) 
       counts,
       isStormExpected: () => false,
       servesSessions: () => true,
+      parking: { isActive: false, park: () => {} },
       handlers: {
         welcome: () => test.welcome(),
         greeted: () => {},

@@ -4,6 +4,7 @@ import type { SupervisorHandle } from '../../cluster/replica/restart-request.ts'
 import { ClientDetour } from '../../cluster/rivals/client-detour.ts';
 import { ClientHub } from '../../edge/clients/client-hub.ts';
 import { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
+import { RequestParking } from '../../edge/clients/request-parking.ts';
 import { webPagesOf } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
 import { ClientRouter } from '../routing/client-router.ts';
@@ -27,7 +28,14 @@ export function composeEdge(
     onEnded: (client) => announcer.relayEnded(client),
     ...context,
   });
-  const announcer = new LeaderAnnouncer({ relays, broadcast: (message) => hub.broadcast(message), ...context });
+  // The parking must learn of a change before the announcer, so it is created first.
+  const parking = new RequestParking(context);
+  const announcer = new LeaderAnnouncer({
+    relays,
+    parking,
+    broadcast: (message) => hub.broadcast(message),
+    ...context,
+  });
   const router = new ClientRouter({
     administrators,
     localActions,
@@ -53,6 +61,7 @@ export function composeEdge(
     limits: options,
     pages,
     counts,
+    parking,
     isStormExpected: () =>
       ledger.summary().sessions - (sessions()?.settledSessions ?? 0) >= limits.storm.disconnectedSessionsMin,
     servesSessions: () => sessions() !== undefined,
