@@ -77,11 +77,6 @@ export const limitTable = {
     inFlightMax: [1_024, 'requests in flight across all clients', waits],
     assignmentsInFlightMax: [1_024, 'freed seats that are being assigned to queued checkouts', waits],
     withoutSessionInFlightMax: [4, 'requests in flight of a connection without a session', waits],
-    parkedMsMax: [
-      750,
-      'how long after its election a server parks requests, within the `memory` limits for waiting messages, since clients reconnect after 1 s without a response',
-      '`NOT_IN_CONTROL` or `NOT_READY` until it serves',
-    ],
   },
   rates: {
     withoutSession: [{ perSecond: 1, burst: 3 }, 'messages of a connection without a session', '`address` applies'],
@@ -238,6 +233,13 @@ export const limitTable = {
     ],
     requestsBytesMax: [1 * MiB, "one client's requests queued for the link between servers", busy],
     answersBytesMax: [32 * MiB, 'responses to one client queued for that link', 'its relay is closed'],
+  },
+  election: {
+    parkedMsMax: [
+      750,
+      'how long after its election a server parks requests, since clients reconnect after 1 s without a response',
+      '`NOT_IN_CONTROL` or `NOT_READY`, until it serves',
+    ],
   },
   storm: {
     clientsMin: [

@@ -69,7 +69,7 @@ describe('a leader that is about to serve', () => {
   it('refuses with NOT_READY after parkedMsMax, and withdraws its announcement until it serves', async () => {
     const { triad, ann, release } = await aboutToServe();
     const resume = ann.sendResume();
-    await triad.pass(limits.messages.parkedMsMax);
+    await triad.pass(limits.election.parkedMsMax);
     expect(resume.answer()).toMatchObject({ t: 'error', code: 'NOT_READY' });
     expect(ann.link.pushed('control').slice(-2)).toMatchObject([{ state: 'in-control' }, { state: 'candidate' }]);
     release();

@@ -50,7 +50,7 @@ export class RequestParking {
       this.#end();
       status.changed();
     };
-    this.#timer = runtime.setTimer(limits.messages.parkedMsMax, expire, { keepAlive: false });
+    this.#timer = runtime.setTimer(limits.election.parkedMsMax, expire, { keepAlive: false });
   }
 
   #end(): void {

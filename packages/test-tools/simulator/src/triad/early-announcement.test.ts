@@ -7,7 +7,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { ScriptedLink } from '../cluster/scripted-link.ts';
 import { ScriptedSession } from '../cluster/scripted-session.ts';
 
-const { parkedMsMax } = limits.messages;
+const { parkedMsMax } = limits.election;
 
 const isElected = ({ server, key }: ClusterServer): boolean => server.inspect().consensus?.leader === key;
 const answersOn = (link: ScriptedLink) => link.received.filter((message) => 'id' in message);
