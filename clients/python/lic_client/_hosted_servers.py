@@ -13,7 +13,7 @@ from ._advice import SIGN_IN_ADVICE, inspection_advice
 from ._encoding import Message, to_base64url
 from ._link import Connection, Dialler, Link
 from ._proxy import Proxy, choose_proxy
-from ._servers import as_failure
+from ._server import as_failure
 from .errors import LicenseError
 
 # The other way is tried too if the first has not finished its TLS handshake after so long.

@@ -120,7 +120,7 @@ _GRANT = _object(
 )
 _CONSUMPTION = _object({"resetsAtMs": is_number, "takes": _TAKES}, left=is_number, **_GIVEN)
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
-_HINT = _object(addresses=_list(_text))
+_HINT = _object(key=_text, addresses=_list(_text))
 _CROWD = {"returnOverMs": _duration, "spreadOverMs": _duration}
 _TRIED = {"sources": _list(_object(code=_text))}
 # Only a denial leaves no session, and so has epoch 0.

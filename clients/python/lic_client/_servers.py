@@ -1,9 +1,8 @@
-"""Dials the servers one after the other, and chooses among them (docs/reference/protocol.md, Control moves)."""
+"""Dials the servers, and chooses among them (docs/reference/protocol.md, Control moves)."""
 
 from __future__ import annotations
 
 import math
-import ssl
 from contextlib import suppress
 from functools import partial
 from typing import Callable, Sequence
@@ -11,17 +10,18 @@ from typing import Callable, Sequence
 from ._addresses import Address, parse_address
 from ._advice import SIGN_IN_ADVICE, stall_advice
 from ._blocked_time import BlockedTime
-from ._encoding import Message, random_fraction
+from ._encoding import Message
 from ._fetch import Fetch
 from ._link import Dialler, Link
 from ._log import DEBUG, TRACE
 from ._second_dial import SecondDial
+from ._server import Server
 from .errors import InvalidArgument, LicenseError, NotTrusted, Unavailable
 
 # The delay before the next server is dialled, while a dial is not accepted.
 STAGGER_S = 0.05
-# The pause before an address is dialled again doubles. It stays short while a call waits.
-REDIAL_S_MIN, REDIAL_S_URGENT, REDIAL_S_MAX = 0.1, 1, 5
+# While a call waits, the pause before an address is dialled again stays this short.
+REDIAL_S_URGENT = 1
 # A client that is lost dials each address this often, so that no 10 s pass without a new dial.
 LOST_REDIAL_S = 9
 # Further addresses that servers name are ignored.
@@ -29,108 +29,15 @@ ADDRESSES_MAX = 256
 PERMANENT_FAILURES = ("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED")
 
 
-class OtherProtocol(Unavailable):
-    """The failure of an address that has answered with something that is not the lic protocol."""
-
-
-class _Server:
-    """What is known of one address. Times are monotonic."""
-
-    def __init__(self, address: Address) -> None:
-        self.address = address
-        # A dial, or an open connection.
-        self.link: Link | None = None
-        # A later dial beside `link`, which it replaces if its welcome comes first.
-        self.second: Link | None = None
-        self.fetch: Fetch | None = None
-        self.failure: LicenseError | None = None
-        self.dialled_at = self.failed_at = -math.inf
-        self.pause_s = 0.0
-        self.has_other_protocol = False
-        # The silent dial beside which a second one has last been answered in another protocol.
-        self._outdated_dial: Link | None = None
-        # Its last connection was accepted, and the handshake has timed out.
-        self._has_stalled = False
-        # Its last connection was given up as silent.
-        self.may_be_frozen = False
-        # The term in which it was the leader when that happened.
-        self.silent_term: int | None = None
-
-    @property
-    def trusted(self) -> Link | None:
-        return self.link if self.link is not None and self.link.welcome else None
-
-    @property
-    def is_stalled(self) -> bool:
-        """Whether it has accepted a connection, whose handshake is pending or has timed out."""
-        is_pending = self.link is not None and self.link.accepted_at is not None and not self.link.welcome
-        return self._has_stalled or (is_pending and not self.has_other_protocol)
-
-    def close(self) -> None:
-        self.close_second()
-        self._close_first()
-
-    def close_second(self) -> None:
-        if self.second is not None:
-            self.second.close()
-        self.second = None
-
-    def _close_first(self) -> None:
-        for part in (self.link, self.fetch):
-            if part is not None:
-                part.close()
-        self.link = self.fetch = None
-
-    def review_second(self) -> None:
-        """An old connection is not believed if a new one fails, but a dial keeps its place in the server's queue."""
-        second = self.second
-        if second is not None and (second.welcome or (second.failure and self.trusted)):
-            self._close_first()
-            self.link, self.second = second, None
-        elif second is not None and second.failure:
-            self._note_second(second, as_failure(second.failure))
-            self.close_second()
-
-    def _note_second(self, second: Link, failure: LicenseError) -> None:
-        """The first dial may be from an earlier network, so its silence says less than a login page's answer."""
-        self.has_other_protocol = second.accepted_at is not None and isinstance(failure, OtherProtocol)
-        self._outdated_dial = self.link if self.has_other_protocol else None
-        if self.has_other_protocol:
-            self.failure, self._has_stalled = failure, False
-
-    def cancel_swallowed_dials(self, now: float) -> None:
-        if self.link is None or not self.link.is_swallowed(now):
-            return
-        if self.second is not None and self.second.is_swallowed(now):
-            self.close_second()
-        self._close_first()
-        self.link, self.second = self.second, None
-        self.pause_s = 0
-
-    def note_answer(self) -> None:
-        self.failure, self.pause_s, self.failed_at = None, 0, -math.inf
-        self.has_other_protocol = self.may_be_frozen = self._has_stalled = False
-        self.silent_term = None
-
-    def fail(self, link: Link, error: Exception, now: float) -> None:
-        self._close_first()
-        self.link, self.second = self.second, None
-        self.failed_at = now
-        is_first_answer = link.accepted_at is not None and not link.welcome
-        has_stalled = is_first_answer and isinstance(error, TimeoutError)
-        if not has_stalled or link is not self._outdated_dial:
-            self.failure, self._has_stalled = as_failure(error), has_stalled
-            self.has_other_protocol = is_first_answer and isinstance(self.failure, OtherProtocol)
-        self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
-
-
 class Servers:
     def __init__(self, addresses: list[Address], dialler: Dialler, on_message: Callable[[Link, Message], None]) -> None:
-        self._servers = {address: _Server(address) for address in addresses}
+        self._servers = {address: Server(address) for address in addresses}
         # Servers name further addresses. A client that was given only TLS addresses dials no plain one.
         self._schemes = {"tls"} | {address.scheme for address in addresses}
         self._dialler, self._on_message = dialler, on_message
         self._leader_addresses: list[Address] = []
+        # One address of each server, for `dial_in_parallel`.
+        self._picked: list[Server] = []
         self._second = SecondDial()
         self._resolved_at = -math.inf
 
@@ -209,6 +116,12 @@ class Servers:
                 server.close_second()
             self._dial(self._servers[first.address], now)
 
+    def dial_in_parallel(self, now: float) -> None:
+        """Dials one address of each server, without waiting for other dials."""
+        for server in self._picked:
+            if server.link is None and now >= server.failed_at + min(server.pause_s, REDIAL_S_URGENT):
+                self._dial(server, now)
+
     def redial(self, now: float, since: float, kept: Sequence[Link]) -> None:
         """For a client that is lost, or will be soon. Its earlier dials may have gone into a network that it left."""
         for server in self._servers.values():
@@ -253,7 +166,7 @@ class Servers:
         if due:
             self._dial(min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses)), now)
 
-    def _dial(self, server: _Server, now: float) -> None:
+    def _dial(self, server: Server, now: float) -> None:
         server.close_second()
         server.dialled_at = now
         link = Link(self._dialler, server.address, partial(self._read, server))
@@ -334,19 +247,27 @@ class Servers:
 
         return [link for link in self.links if not may_be_dead(link)]
 
-    def _read(self, server: _Server, link: Link, message: Message) -> None:
+    def _read(self, server: Server, link: Link, message: Message) -> None:
         if link is server.link:
             server.close_second()
         if message["t"] == "welcome":
             self._dialler.log(TRACE, f"connected to {server.address}")
             server.note_answer()
-            for hint in message["servers"]:
-                self._learn(hint)
+            self._learn_servers(server, message)
             # The resolver may be down at a failover.
             self._dialler.prefetch(self._servers)
         if message["t"] in ("welcome", "control") and message["control"] is not None:
             self._leader_addresses = self._learn(message["control"])
         self._on_message(link, message)
+
+    def _learn_servers(self, own: Server, welcome: Message) -> None:
+        """Also picks an address for each server. One that the welcome does not list counts as a server of its own."""
+        keys = {address: hint["key"] for hint in welcome["servers"] for address in self._learn(hint)}
+        keys[own.address] = welcome["server"]["key"]
+        picked: dict[str | Address, Server] = {}
+        for server in (own, *self._servers.values()):
+            picked.setdefault(keys.get(server.address, server.address), server)
+        self._picked = list(picked.values())[: len(welcome["servers"])]
 
     def _learn(self, hint: Message) -> list[Address]:
         addresses: list[Address] = []
@@ -356,7 +277,7 @@ class Servers:
                 address = parse_address(text)
                 if address.scheme in self._schemes and (address in self._servers or len(self._servers) < ADDRESSES_MAX):
                     addresses.append(address)
-                    self._servers.setdefault(address, _Server(address))
+                    self._servers.setdefault(address, Server(address))
         return addresses
 
 
@@ -371,7 +292,7 @@ def _refusal_of(refusals: dict[str, LicenseError], states: dict[str, str], detai
     return type(first)(first.code, message, details)
 
 
-def _state_of(server: _Server, is_hosted: bool) -> str:
+def _state_of(server: Server, is_hosted: bool) -> str:
     if server.trusted is not None and is_hosted:
         return "no answer" if server.trusted.is_in_control else "it is not ready"
     if server.trusted is not None:
@@ -379,19 +300,3 @@ def _state_of(server: _Server, is_hosted: bool) -> str:
     if server.failure is None and server.link is not None and server.link.is_looking_up:
         return "the DNS resolver did not respond; check this machine's name servers"
     return "no answer" if server.failure is None else server.failure.message
-
-
-def as_failure(error: Exception) -> LicenseError:
-    if isinstance(error, LicenseError):
-        return error
-    if isinstance(error, (EOFError, ConnectionResetError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):
-        why = "the connection was closed (do tls:// and tcp:// match the server's address?)"
-    elif isinstance(error, ssl.SSLError):
-        return OtherProtocol("NO_SERVER", error.strerror or "it does not use TLS")
-    elif isinstance(error, OSError):
-        why = error.strerror or "no answer"
-    elif isinstance(error, MemoryError):
-        why = "this process is out of memory"
-    else:
-        return OtherProtocol("NO_SERVER", "it does not use the lic protocol")
-    return Unavailable("NO_SERVER", why)

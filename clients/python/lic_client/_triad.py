@@ -29,6 +29,8 @@ TICK_S, RELAY_TICK_S = 0.05, 1
 RELAY_AFTER_S = 1
 # While a call waits, the next server is dialled if one that has accepted a connection sends no welcome for this long.
 HANDSHAKE_WAIT_S_URGENT = 3
+# Until a server has answered, the time of its handshake stands for its response time, up to this limit.
+FIRST_RESPONSE_S_MAX = 1
 # A close waits this long for the connection that replaces a silent one.
 REPLACEMENT_WAIT_S = 4
 # For this long, servers that could not be used don't delay the sources after them again.
@@ -55,6 +57,7 @@ class Triad:
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
+        self._has_had_server = False
         self._crowd = Crowd()
         self._silence = Silence(session, timeout_s)
         self._given_up: _GivenUp | None = None
@@ -176,6 +179,7 @@ class Triad:
         self.disconnect()
         self._servers = Servers(addresses, dialler, self._receive)
         self._outage = None
+        self._has_had_server = False
         self._crowd = Crowd()
         self._search_from = None
 
@@ -291,6 +295,7 @@ class Triad:
             self._silence.note_message(now)
             self._crowd = crowd_in(link.welcome["settings"])
             self._session.connected(link.welcome, link.issuer)
+            self._session.round_trip_s = min(link.welcomed_at - link.dialled_at, FIRST_RESPONSE_S_MAX)
 
     def _search(self, now: float) -> None:
         """Dials other servers while the leader is unknown or its answer is overdue."""
@@ -300,6 +305,7 @@ class Triad:
         if is_served or not self._needs_server:
             if is_served or self._link is None:
                 self._search_from = None
+            self._has_had_server |= self._link is not None
             self._servers.drop(lambda other: other is not self._link)
             return
         # A checkout in the queue is awaited too.
@@ -308,6 +314,9 @@ class Triad:
             self._search_from = now + self._crowd.delay_s(self._session.lease_span)
         if is_urgent or self._lost_since <= now or self._watch.is_searching:
             self._search_from = min(self._search_from, now)
+        # Any survivor may win the election. A reconnect storm keeps its stagger (guarantee B4 Gradual reconnects).
+        if self.calls.awaited and self._has_had_server and self._crowd.return_over_s == 0:
+            self._servers.dial_in_parallel(now)
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
             calm_s = self._crowd.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)

@@ -10,7 +10,7 @@ from typing import Callable, Iterable
 from lic_client._addresses import Address, parse_addresses
 from lic_client._encoding import Message
 from lic_client._link import Link
-from lic_client._servers import OtherProtocol
+from lic_client._server import OtherProtocol
 
 
 class VirtualNetwork:

@@ -84,7 +84,9 @@ void engine_link_opened(struct engine *engine, struct link *link, const char *ce
 
 /** Only the record has the present addresses of hosted seats, and no other server may get their proof. */
 static void learn(struct engine *engine, const struct link *link, const struct json *message) {
-  if (!access_is_set(&engine->access) && link->role != LINK_RETIRED) servers_learn(&engine->servers, message);
+  if (access_is_set(&engine->access) || link->role == LINK_RETIRED) return;
+  servers_learn(&engine->servers, message);
+  if (message_is(message, "welcome")) servers_pick(&engine->servers, link, message);
 }
 
 static void answer_about_processes(const struct engine *engine, struct link *link, const struct json *question) {
@@ -306,6 +308,8 @@ static int64_t redials_since_ms(const struct engine *engine) {
 static struct search search_for(const struct engine *engine, bool is_urgent) {
   return (struct search){
       .is_urgent = is_urgent,
+      // Any survivor may win the election. A reconnect storm keeps its stagger (guarantee B4 Gradual reconnects).
+      .is_parallel = calls_are_urgent(&engine->calls) && engine->session.return_over_ms == 0,
       .is_patient = !is_urgent || engine->session.link != NULL,
       .handshake_wait_ms = handshake_wait_ms(engine, is_urgent),
       .redials_since_ms = redials_since_ms(engine),

@@ -117,6 +117,8 @@ struct link {
   int64_t pause_ms;
   /** The newest term's leader has this address. */
   bool is_leaders;
+  /** A parallel search dials its server at this address. */
+  bool is_picked;
 };
 
 void link_init(struct link *link, struct clock *clock);

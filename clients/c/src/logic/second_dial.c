@@ -66,6 +66,7 @@ void second_dial_review(struct second_dial *second, const struct link *links, si
   struct link *first = second->first;
   if (first != NULL && first->stage != LINK_TRUSTED && second->link->stage == LINK_TRUSTED) {
     second->link->is_leaders = first->is_leaders;
+    second->link->is_picked = first->is_picked;
     second->link = first;
   }
   size_t silent = count_silent(second, links, count);

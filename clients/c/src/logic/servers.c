@@ -47,6 +47,7 @@ static struct link *link_to(struct servers *servers, const struct address *addre
 void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock) {
   servers->clock = clock;
   servers->count = 0;
+  servers->has_had_server = false;
   servers->second = (struct second_dial){.dialled_ms = LONG_AGO_MS, .jitter_per_mille = -1};
   for (size_t i = 0; i < list->count; i++) link_to(servers, &list->addresses[i]);
   servers->second.link = add_link(servers);
@@ -62,6 +63,7 @@ void servers_replace(struct servers *servers, const struct address_list *list) {
     if (link->stage != LINK_TRUSTED || link == servers->second.link) link_close(link);
     link_forgive(link);
     link->is_leaders = false;
+    link->is_picked = false;
     if (link != servers->second.link && !address_list_has(list, &link->address)) link->role = LINK_RETIRED;
   }
   for (size_t i = 0; i < list->count; i++) link_to(servers, &list->addresses[i]);
@@ -78,6 +80,7 @@ void servers_give_up(struct servers *servers, struct link *silent) {
   silent->is_silent = true;
   fresh->address = silent->address;
   fresh->is_leaders = silent->is_leaders;
+  fresh->is_picked = silent->is_picked;
   // The count of dials selects one of the host's IP addresses, and must not go back.
   if (fresh->dials < silent->dials) fresh->dials = silent->dials;
   link_dial(fresh);
@@ -92,6 +95,7 @@ void servers_keep(struct servers *servers, struct link *link) {
   fresh->role = LINK_RETIRED;
   link->role = LINK_LISTED;
   link->is_leaders = fresh->is_leaders;
+  link->is_picked = fresh->is_picked;
 }
 
 void servers_close_unlisted(struct servers *servers, const struct link *current) {
@@ -132,6 +136,35 @@ void servers_learn(struct servers *servers, const struct json *message) {
   }
 }
 
+/** Sets `is_covered` for the link, and for all addresses of the server that has its address or this key. */
+static void cover_server(struct servers *servers, const struct json *all, const struct link *link, const char *key,
+                         bool is_covered[SERVERS_MAX]) {
+  is_covered[link - servers->links] = true;
+  for (const struct json *server = all->items; server < all->items + all->count; server++) {
+    bool is_named[SERVERS_MAX] = {false};
+    learn_server(servers, server, is_named);
+    bool has_key = key != NULL && text_equal(json_text(server, "key"), key);
+    if (has_key || is_named[link - servers->links]) learn_server(servers, server, is_covered);
+  }
+}
+
+void servers_pick(struct servers *servers, const struct link *welcomed, const struct json *welcome) {
+  const struct json *all = json_list(welcome, "servers");
+  const struct link *own = find_listed(servers, &welcomed->address);
+  if (own == NULL || all->count == 0) return;
+  bool is_covered[SERVERS_MAX] = {false};
+  cover_server(servers, all, own, welcomed->view.key, is_covered);
+  size_t picked = 1;
+  for (size_t i = 0; i < servers->count; i++) {
+    struct link *link = &servers->links[i];
+    link->is_picked = link == own;
+    if (picked == all->count || is_covered[i] || !servers_list(servers, link)) continue;
+    link->is_picked = true;
+    picked++;
+    cover_server(servers, all, link, NULL, is_covered);
+  }
+}
+
 static bool is_better(const struct link *one, const struct link *other, const struct link *current) {
   if ((one->role == LINK_GIVEN_UP) != (other->role == LINK_GIVEN_UP)) return other->role == LINK_GIVEN_UP;
   if (one->view.term != other->view.term) return one->view.term > other->view.term;
@@ -169,10 +202,14 @@ int64_t servers_redial_at_ms(const struct link *link, int64_t since_ms) {
   return greater(link->dialled_ms, since_ms) + LOST_REDIAL_MS;
 }
 
+static bool is_parallel(const struct servers *servers, const struct link *link, const struct search *search) {
+  return search->is_parallel && servers->has_had_server && link->is_picked;
+}
+
 static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
   int64_t at_ms = link->failure.at_ms + lesser(link->pause_ms, search->is_urgent ? URGENT_PAUSE_MS_MAX : NEVER_MS);
   for (const struct link *other = servers->links; other < servers->links + servers->count; other++) {
-    if (!servers_list(servers, other)) continue;
+    if (!servers_list(servers, other) || is_parallel(servers, link, search)) continue;
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
   }
@@ -231,6 +268,7 @@ void servers_search(struct servers *servers, const struct search *search) {
 }
 
 void servers_close_all_but(struct servers *servers, const struct link *kept) {
+  if (kept != NULL) servers->has_had_server = true;
   for (size_t i = 0; i < servers->count; i++) {
     if (&servers->links[i] != kept) link_close(&servers->links[i]);
   }

@@ -17,6 +17,8 @@ struct servers {
   struct link links[SERVERS_MAX];
   size_t count;
   struct second_dial second;
+  /** A search has ended with a connection, so the next one is not the client's first. */
+  bool has_had_server;
 };
 
 void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock);
@@ -40,6 +42,12 @@ void servers_close_unlisted(struct servers *servers, const struct link *current)
 /** Learns addresses, and which of them are the leader's, from a welcome or a `control` message. */
 void servers_learn(struct servers *servers, const struct json *message);
 
+/**
+ * Picks one address for each of the servers that the welcome on this link lists. An address that the welcome does not
+ * list may be any server's, so it counts as a server of its own.
+ */
+void servers_pick(struct servers *servers, const struct link *welcomed, const struct json *welcome);
+
 /** The leader with the highest term, or else a stand-by that relays to it. NULL if there is neither. */
 struct link *servers_best(struct servers *servers, const struct link *current, int64_t searching_since_ms);
 
@@ -49,6 +57,8 @@ enum { LOST_REDIAL_MS = 9500 };
 struct search {
   /** A call is waiting, so pauses are short. */
   bool is_urgent;
+  /** The picked addresses wait for no other dials, except in the client's first search. */
+  bool is_parallel;
   /** One server that knows the leader is enough, so the others are spared. */
   bool is_patient;
   /** How long a server that has accepted the connection gets before another is tried. */

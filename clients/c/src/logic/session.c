@@ -4,6 +4,9 @@
 #include "logic/answers.h"
 #include "logic/requests.h"
 
+/** Until a server has answered, the time of its handshake stands for its response time, up to this limit. */
+enum { FIRST_ANSWER_MS_MAX = 1000 };
+
 enum {
   /** Keeps a server that names an absurd lease from wasting the CPU. */
   HEARTBEAT_MS_MIN = 25,
@@ -32,6 +35,7 @@ void session_use(struct session *session, struct link *link) {
   session->is_busy = false;
   if (link == NULL) return;
   link->has_carried_session = true;
+  session->answer_ms = lesser(link->stage_since_ms - link->dialled_ms, FIRST_ANSWER_MS_MAX);
   session->return_over_ms = link->view.return_over_ms;
   session->spread_over_ms = link->view.spread_over_ms;
 }

@@ -32,6 +32,10 @@ export interface Endpoint {
   nextDialMs: number;
   /** When its last backoff ends if a call waits, monotonic ms. */
   callDialMs: number;
+  /** The same, but the stagger of a search does not postpone it. */
+  parallelDialMs: number;
+  /** Whether a parallel search dials its server at this address. */
+  isPicked: boolean;
   failure: LinkFailure | null;
   /** Whether something other than a license server has answered the last dial. */
   isStranger: boolean;
@@ -63,6 +67,8 @@ export interface DialSchedule {
   readonly redialMsMax: number;
   /** Whether a call waits, which shortens the backoff of each address. Other pauses still apply. */
   readonly isCallWaiting: boolean;
+  /** Whether the picked addresses wait only for their own backoff. */
+  readonly isParallel: boolean;
 }
 
 export interface AddressBookParts extends Servers {
@@ -205,6 +211,20 @@ export class AddressBook {
     }
   }
 
+  /**
+   * Picks one address for each of the servers that a welcome from `own` lists. An address that the welcome does not
+   * list may be any server's, so it counts as a server of its own.
+   */
+  pick(own: Endpoint, servers: readonly ControlHint[]): void {
+    const seen = new Set<string>();
+    for (const endpoint of new Set([own, ...this.#endpoints])) {
+      const { key, address } = endpoint;
+      const server = key ?? servers.find(({ addresses }) => addresses.includes(address))?.key ?? address;
+      endpoint.isPicked = seen.size < servers.length && !seen.has(server);
+      seen.add(server);
+    }
+  }
+
   /** When the pending dial of this server began, monotonic ms; Infinity if there is none or the last one failed. */
   diallingSinceMs(key: string): number {
     const endpoint = this.#endpoints.find((one) => one.key === key && one.link !== null && one.failure === null);
@@ -234,6 +254,7 @@ export class AddressBook {
     const jitter = 0.5 + this.#entropy.fraction();
     endpoint.nextDialMs = nowMs + backoffMs * jitter;
     endpoint.callDialMs = nowMs + Math.min(backoffMs, callBackoffMsMax) * jitter;
+    endpoint.parallelDialMs = endpoint.callDialMs;
     this.#moveUp(nowMs);
   }
 
@@ -275,11 +296,15 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   roundTripMs: Infinity,
   isAvoided: false,
   callDialMs: Infinity,
+  parallelDialMs: -Infinity,
+  isPicked: false,
 });
 
-function dialMs({ isUrgent, nextDialMs, callDialMs, failures, dialledMs }: Endpoint, schedule: DialSchedule): number {
+function dialMs(endpoint: Endpoint, schedule: DialSchedule): number {
+  const { isUrgent, nextDialMs, callDialMs, failures, dialledMs } = endpoint;
   const latestMs = schedule.redialMsMax === Infinity ? Infinity : dialledMs + schedule.redialMsMax;
   const dueMs = schedule.isCallWaiting && failures > 1 ? Math.min(nextDialMs, callDialMs) : nextDialMs;
+  if (schedule.isParallel && endpoint.isPicked) return Math.min(dueMs, endpoint.parallelDialMs, latestMs);
   if (isUrgent) return Math.min(dueMs, latestMs);
   const restedMs = failures > 0 ? dialledMs + schedule.redialMs : -Infinity;
   return Math.min(Math.max(dueMs, schedule.fromMs, restedMs), latestMs);

@@ -18,6 +18,8 @@ export interface DialTiming {
   readonly redialMsMax: number;
   /** Whether a call waits, which shortens the backoff of each address. Other pauses still apply. */
   readonly isCallWaiting: boolean;
+  /** Whether one address of each server is dialled without waiting for other dials. */
+  readonly isParallel: boolean;
   /** Until when the open connections get time to name the leader or to bind the session, monotonic ms. */
   readonly notBeforeMs: number;
 }
@@ -191,6 +193,7 @@ export class Dials {
     redialMs,
     redialMsMax,
     isCallWaiting,
+    isParallel,
     notBeforeMs,
   }: DialTiming): DialSchedule {
     let fromMs = notBeforeMs;
@@ -199,6 +202,6 @@ export class Dials {
       const nextMs = acceptedMs === null ? dialledMs + staggerMs : acceptedMs + handshakeWaitMs * 2 ** waited++;
       fromMs = Math.max(fromMs, nextMs);
     }
-    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax, isCallWaiting };
+    return { fromMs, redialMs: this.#pending.size > 0 ? redialMs : 0, redialMsMax, isCallWaiting, isParallel };
   }
 }

@@ -25,6 +25,8 @@ export interface SearchTiming extends DialTiming {
 export class ServerLinks {
   /** The newest error of any server, if it is `BUSY`. It outlasts its connection, which a waiting call may replace. */
   lastBusy: { readonly message: string; readonly atMs: number } | undefined;
+  /** Whether a search has ended with a connection, so that the next one is not the client's first. */
+  hasHadServer = false;
   readonly lookups = new Lookups();
   readonly #addresses: AddressBook;
   readonly #dials: Dials;
@@ -187,7 +189,9 @@ export class ServerLinks {
     this.#dials.cancelAll();
     for (const link of [...this.#open.keys()]) if (link !== keep) this.#hangUp(link);
     const kept = this.#addresses.of(keep);
-    if (kept !== undefined) kept.failures = 0;
+    if (kept === undefined) return;
+    kept.failures = 0;
+    this.hasHadServer = true;
   }
 
   /** Dials the addresses that are due in the running search. */
@@ -250,6 +254,7 @@ export class ServerLinks {
       return undefined;
     }
     this.#addresses.learn(welcome.servers);
+    this.#addresses.pick(endpoint, welcome.servers);
     this.hint(control, nowMs);
     this.#doubt(link, nowMs);
     return link;

@@ -52,12 +52,22 @@ export function lastTriesFromMs({ untilMs, lengthMs }: Lease): number {
   return untilMs - Math.min(lengthMs / 4, lastTriesMsMax);
 }
 
+/**
+ * Whether to dial all servers simultaneously. Any survivor may win the election, and a handshake that begins only then
+ * costs a waiting call three round trips. A reconnect storm keeps its stagger (guarantee B4 Gradual reconnects).
+ */
+function isParallel({ need, links, reconnectDelay }: SteeringView): boolean {
+  const isCalling = need === 'call' || need === 'checkin' || need === 'close';
+  return isCalling && links.hasHadServer && reconnectDelay.overMs === 0;
+}
+
 /** How long to wait for servers that make progress. */
 export function searchTiming(view: SteeringView): SearchTiming {
   const { session, need, lease, staggerMs, reconnectDelay } = view;
   const redialMsMax = view.isLostSoon || view.watched === 'unavailable' ? lostRedialMsMax : Infinity;
   const slow = session.bound?.link ?? null;
-  const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
+  const { binding } = session;
+  const notBeforeMs = binding?.isRelay === false ? binding.sentMs + slowAfterMs(silenceFacts(view)) : -Infinity;
   const isInGrace = view.watched === 'connecting' || view.watched === 'reconnecting';
   if (isInGrace || (need !== 'none' && need !== 'lost'))
     return {
@@ -66,6 +76,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
       redialMs: 0,
       redialMsMax,
       isCallWaiting: true,
+      isParallel: isParallel(view),
       slow,
       notBeforeMs,
     };
@@ -83,6 +94,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
     redialMs: lease.lengthMs * idleRedialFraction,
     redialMsMax,
     isCallWaiting: false,
+    isParallel: false,
     slow,
     notBeforeMs,
   };

@@ -138,10 +138,10 @@ export const failoverScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'one other server at a time is asked about a slow leader',
+    name: 'among many clients, one other server at a time is asked about a slow leader',
     guarantees: ['B4'],
     steps: [
-      holding(),
+      holding('spread1'),
       listen(2, 'accept'),
       checkout('b'),
       expect({ t: 'hello', server: 2 }, { withinMs: 500 }),

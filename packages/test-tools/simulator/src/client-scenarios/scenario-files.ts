@@ -8,6 +8,7 @@ import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { oneAddressScenarios } from './one-address.ts';
 import { ordinaryDayScenarios } from './ordinary-days.ts';
+import { parallelDialScenarios } from './parallel-dials.ts';
 import { recoveryScenarios } from './recovery.ts';
 import { requestScenarios, schedulerScenarios } from './requests.ts';
 import { slowReturnScenarios } from './slow-return.ts';
@@ -22,6 +23,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...requestScenarios,
     ...leaseScenarios,
     ...failoverScenarios,
+    ...parallelDialScenarios,
     ...recoveryScenarios,
     ...oneAddressScenarios,
     ...ordinaryDayScenarios,

@@ -46,6 +46,8 @@ const hints = servers.map(({ rank, name, identity, address }) => ({
   key: identity.publicKey,
   addresses: [address],
 }));
+/** The third address is a second one of the secondary, which leaves two servers. */
+const twoAddressHints = [hints[0]!, { ...hints[1]!, addresses: setup.servers.slice(1) }];
 const settings = { repeatAfterMs: 250, leaseMs };
 /** What a leader with many clients announces. */
 export const crowd = { returnOverMs: 600_000, spreadOverMs: 1_800_000 };
@@ -84,12 +86,14 @@ export const welcomes = {
   standby1: await welcome(1, 3),
   standby2: await welcome(2, 3),
   follower2: await welcome(2, 1),
+  follower3: await welcome(3, 1),
   relay2: await welcome(2, 1, { relays: true }),
   candidate2: await welcome(2, 1, { state: 'candidate', control: null }),
   isolated1: await welcome(1, 1, { state: 'isolated', control: null }),
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
   busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, ...crowd } }),
   spread1: await welcome(1, 1, { settings: { ...settings, ...crowd } }),
+  twoAddresses1: await welcome(1, 1, { servers: twoAddressHints }),
   service1: await welcome(1, 1, { holderFields: true }),
   service2: await welcome(2, 2, { holderFields: true }),
   named1: await welcome(1, 1, { holderFields: true, license: named }),
@@ -105,6 +109,7 @@ export const values = {
   ...welcomes,
   server1: hints[0],
   server2: hints[1],
+  server3: hints[2],
   licenseHash: sha256Hex(license),
   largerHash: sha256Hex(larger),
   namedHash: sha256Hex(named),

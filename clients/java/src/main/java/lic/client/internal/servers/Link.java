@@ -265,6 +265,17 @@ public final class Link implements Connection.Listener {
     return control;
   }
 
+  /**
+   * Orders links by term first. Within a term: the leader, then the relay in use, then a server
+   * that is not to be avoided.
+   */
+  long rank(Link relay) {
+    return 8 * control().term()
+        + (control().isLeader() ? 4 : 0)
+        + (this == relay ? 2 : 0)
+        + (control().avoid() ? 0 : 1);
+  }
+
   void giveUp() {
     isGivenUp = true;
     isSilent = true;

@@ -56,6 +56,11 @@ final class Server {
     return link != null && link.isReady();
   }
 
+  /** Whether the address has no link, and its pause is over. */
+  boolean isDue(Step step, double pauseMsMax) {
+    return link == null && step.reached(failedAtMs + Math.min(pauseMs, pauseMsMax));
+  }
+
   /** Whether this connected server is a stand-by of the other, which has gone silent. */
   boolean followsSilent(Server other) {
     Body.Control leader = other.beforeSilence;

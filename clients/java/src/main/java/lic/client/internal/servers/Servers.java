@@ -10,7 +10,7 @@ import lic.client.LicenseException;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
 
-/** Dials the servers one after the other, and chooses among them (guarantee F4 Finding control). */
+/** Dials the servers, and chooses among them (guarantee F4 Finding control). */
 public final class Servers {
   /** Servers name further addresses. A triad has at most nine servers. */
   private static final int LEARNED_MAX = 64;
@@ -28,6 +28,7 @@ public final class Servers {
   private final Dialer dialer;
   private final Random random;
   private final SecondDial second;
+  private final ServerPicks picks = new ServerPicks();
 
   /** The addresses of the leader, by the newest word of a stand-by. */
   private List<Server> leader = List.of();
@@ -55,6 +56,7 @@ public final class Servers {
     keepOnly(current);
     detached = current;
     leader = List.of();
+    picks.clear();
     servers.clear();
     addresses.forEach(address -> servers.put(address.toString(), new Server(address)));
     addressesMax = addresses.size() + LEARNED_MAX;
@@ -135,7 +137,7 @@ public final class Servers {
               || link.control().relays()
                   && (link == relay
                       || step.reached(Math.max(searchFromMs, link.controlSinceMs()) + waitMs));
-      if (isUsable && (best == null || rank(link, relay) > rank(best, relay))) {
+      if (isUsable && (best == null || link.rank(relay) > best.rank(relay))) {
         best = link;
       }
     }
@@ -190,9 +192,7 @@ public final class Servers {
   public void search(Step step, Pace pace) {
     Server next = null;
     for (Server server : servers.values()) {
-      if (server.link == null
-          && step.reached(server.failedAtMs + Math.min(server.pauseMs, pace.pauseMsMax))
-          && (next == null || turn(server) < turn(next))) {
+      if (server.isDue(step, pace.pauseMsMax) && (next == null || turn(server) < turn(next))) {
         next = server;
       }
     }
@@ -200,6 +200,15 @@ public final class Servers {
       dial(next, step);
     }
     second.dialIfDue(silent(), pace.handshakeWaitMs, step);
+  }
+
+  /** Dials one address of each server without waiting for other dials, except in a first search. */
+  public void dialInParallel(Step step, Pace pace) {
+    for (Server server : picks.parallel()) {
+      if (server.isDue(step, pace.pauseMsMax)) {
+        dial(server, step);
+      }
+    }
   }
 
   /** Dials each address but that of {@code current} at this interval, whatever its dials did. */
@@ -230,6 +239,7 @@ public final class Servers {
   /** Ends all links and dials but one, which may be null. */
   public void keepOnly(Link kept) {
     pollDetached(kept);
+    picks.searchEnded(kept);
     for (Server server : servers.values()) {
       server.dropEarlier();
       if (server.link != kept) {
@@ -297,7 +307,7 @@ public final class Servers {
     server.seen = server.link.control();
     server.failure = null;
     server.beforeSilence = null;
-    learn(server.link.welcome().addresses());
+    learnServers(server, server.link.welcome());
     dialer.prefetch(servers.values().stream().map(one -> one.address).toList());
     List<Server> named = learn(server.seen.leader());
     leader = server.seen.isLeader() ? List.of() : named;
@@ -335,18 +345,6 @@ public final class Servers {
   }
 
   /**
-   * Orders by term first. Within a term: the leader, then the relay in use, then a server that is
-   * not to be avoided.
-   */
-  private static long rank(Link link, Link relay) {
-    Body.Control control = link.control();
-    return 8 * control.term()
-        + (control.isLeader() ? 4 : 0)
-        + (link == relay ? 2 : 0)
-        + (control.avoid() ? 0 : 1);
-  }
-
-  /**
    * The leader comes first, then addresses that have never failed, then the one that failed longest
    * ago.
    */
@@ -375,6 +373,12 @@ public final class Servers {
       }
     }
     return false;
+  }
+
+  private void learnServers(Server own, Body.Welcome welcome) {
+    var listed = new LinkedHashMap<String, List<Server>>();
+    welcome.addressesByKey().forEach((key, addresses) -> listed.put(key, learn(addresses)));
+    picks.pick(servers.values(), listed, own, welcome.serverKey());
   }
 
   private List<Server> learn(List<String> addresses) {

@@ -354,7 +354,12 @@ public final class ClientLogic {
             && !step.reached(session.unservedSinceMs() + patience.askOthersAfterMs(link))) {
       timing.endSearch();
       servers.keepOnly(link);
-    } else if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
+      return;
+    }
+    if (timing.isParallel()) {
+      servers.dialInParallel(step, timing.pace(step.now()));
+    }
+    if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
       servers.search(step, timing.pace(step.now()));
       if (watch.isUnavailable() || timing.isLostSoon(step)) {
         servers.redial(step, Patience.LOST_REDIAL_MS, link);

@@ -100,6 +100,14 @@ final class SearchTiming {
         Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
   }
 
+  /**
+   * Whether to dial all servers simultaneously, since any survivor may win the election. A
+   * reconnect storm keeps its stagger.
+   */
+  boolean isParallel() {
+    return session.calls.isAwaited() && crowd.returnOverMs() == 0;
+  }
+
   /** Whether a seat is lost, or is about to be although the search has had time for its dials. */
   boolean isLostSoon(Step step) {
     double lastTriesMs = Math.min(holdings.extendedLeaseMs() / 4, LAST_TRIES_MS_MAX);

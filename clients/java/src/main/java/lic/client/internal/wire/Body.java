@@ -13,13 +13,14 @@ public sealed interface Body {
   record Welcome(
       JsonObject json,
       String serverName,
+      String serverKey,
       double repeatAfterMs,
       double leaseMs,
       Crowd crowd,
       boolean hasBookings,
       boolean hasExits,
       Control control,
-      List<String> addresses)
+      Map<String, List<String>> addressesByKey)
       implements Body {}
 
   /**

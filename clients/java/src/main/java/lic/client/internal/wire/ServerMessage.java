@@ -1,6 +1,5 @@
 package lic.client.internal.wire;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,21 +117,22 @@ public record ServerMessage(
   }
 
   private static Body welcome(JsonObject json) {
-    var addresses = new ArrayList<String>();
+    var addressesByKey = new LinkedHashMap<String, List<String>>();
     for (JsonObject server : json.objects("servers")) {
-      addresses.addAll(server.textsIfAny("addresses"));
+      addressesByKey.put(server.text("key", ""), server.textsIfAny("addresses"));
     }
     JsonObject settings = json.object("settings");
     return new Body.Welcome(
         json,
         json.object("server").text("name", ""),
+        json.object("server").text("key", ""),
         duration(settings, "repeatAfterMs"),
         duration(settings, "leaseMs"),
         Crowd.read(settings),
         json.flag("bookings"),
         json.flag("exits"),
         control(json),
-        addresses);
+        addressesByKey);
   }
 
   private static Body.Control control(JsonObject json) {
