@@ -83,6 +83,11 @@ const selection = {
   per: z.enum(['day', 'month', 'year']).optional().describe('`day`, the default, `month` or `year`'),
   target,
 };
+const nextPage = z
+  .string()
+  .regex(/^\d{1,15}-[0-9a-f]{16}-\d{1,10}$/, 'expected the `next` of an earlier page')
+  .optional()
+  .describe('`next` from the previous page, from any server');
 const seatCount = z.int().min(1).max(protocolLimits.countMax).optional();
 
 /** The tables of a usage summary that can be exported as CSV. */
@@ -219,11 +224,14 @@ export const querySchema = z.discriminatedUnion('verb', [
       verb: z.literal('usageSummary'),
       ...selection,
       detail: z
-        .literal('all')
+        .enum(['all', 'used'])
         .optional()
-        .describe('`all` adds the periods of all features, the users of denials and units, and incidents'),
+        .describe(
+          '`all` adds the periods of all features, the users of denials and units, and incidents; `used` omits idle periods',
+        ),
       check: z.literal('chain').optional().describe('`chain` checks the hashes of the whole record, but no signatures'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with this many fewer seats'),
+      after: nextPage,
     })
     .describe('Summarizes the usage record')
     .meta({ role: 'viewer' }),
@@ -233,11 +241,7 @@ export const querySchema = z.discriminatedUnion('verb', [
       table: z.enum(summaryTables),
       ...selection,
       ...tableFilter,
-      after: z
-        .string()
-        .regex(/^\d{1,15}-[0-9a-f]{16}-\d{1,10}$/, 'expected the `next` of an earlier page')
-        .optional()
-        .describe('`next` from the previous page, from any server'),
+      after: nextPage,
     })
     .describe('One page of a summary table, as CSV')
     .meta({ role: 'viewer' }),

@@ -75,8 +75,9 @@ export function ServerTable<Path extends ListPath>({
   const answer = useAnswer(
     `${filter} ${offset}`,
     async (endpoint, signal) => {
-      const { rows, total } = await endpoint.get(path, { ...asked, offset, limit: loaded.rows }, signal);
-      return { rows, total, offset, filter };
+      const page = await endpoint.get(path, { ...asked, offset, limit: loaded.rows }, signal);
+      const { rows, total, warning }: Pick<Answers[Path], 'rows' | 'total'> & { warning?: string | undefined } = page;
+      return { rows, total, offset, filter, warning };
     },
     { isLive, refreshMs },
   );
@@ -86,7 +87,12 @@ export function ServerTable<Path extends ListPath>({
   };
   return (
     <Loaded answer={answer}>
-      {(page) => <TableRows<RowOf<Path>> {...table} {...page} sorting={sorting} onRange={follow} />}
+      {({ warning, ...page }) => (
+        <>
+          <TableRows<RowOf<Path>> {...table} {...page} sorting={sorting} onRange={follow} />
+          {warning !== undefined && <small>{warning}</small>}
+        </>
+      )}
     </Loaded>
   );
 }

@@ -4,15 +4,19 @@ import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import type { ReportProcess } from '@lic/hosting/internal';
 import { LicError, type Timer } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import type { UsageReader } from '@lic/usage';
 import { childFailure } from '../system/child-failure.ts';
 import { ownCommand } from '../system/own-command.ts';
+import { jsonPieces } from './json-pieces.ts';
 
 /** Limits of the reader process. If it exceeds the time or the memory, it is killed and its requests fail. */
 export const readerLimits = { ms: 120_000, heapMiB: 1_024, answerBytes: 16 * 1024 * 1024 } as const;
 /** The process ends after this long without a request, and frees its memory. */
 const idleMs = 30_000;
+/** A request is written in parts of about this length. */
+const writeChars = 65_536;
 
 /** A line of the input of `lic report read`. */
 export interface ReaderRequest {
@@ -60,6 +64,7 @@ function readerThat(ask: <Result>(request: Omit<ReaderRequest, 'id'>) => Promise
     summary: method('summary'),
     curve: method('curve'),
     userHistory: method('userHistory'),
+    users: method('users'),
     table: method('table'),
     estimate: method('estimate'),
     history: method('history'),
@@ -74,6 +79,8 @@ class ReaderProcess {
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #pending = new Map<number, (answer: ReaderAnswer<unknown>) => void>();
   readonly #exited: Promise<void>;
+  /** Resolves once all requests so far are written. */
+  #sent = Promise.resolve();
   #lastId = 0;
   #idle: Timer | undefined;
   #failure: string | undefined;
@@ -102,7 +109,7 @@ class ReaderProcess {
     const overdue = request.method === 'prepare' ? undefined : runtime.setTimer(readerLimits.ms, () => this.#end());
     const answer = await new Promise<ReaderAnswer<unknown>>((resolve) => {
       this.#pending.set(id, resolve);
-      this.#child.stdin?.write(`${JSON.stringify({ id, ...request } satisfies ReaderRequest)}\n`);
+      this.#sent = this.#sent.then(() => inSlices(runtime, this.#send({ id, ...request })));
       if (this.isOver) this.#end();
     });
     overdue?.cancel();
@@ -117,6 +124,19 @@ class ReaderProcess {
     this.#child.ref();
     this.#end();
     return this.#exited;
+  }
+
+  /** A request carries the licenses, the policy and the owners of named seats, which take long to encode. */
+  *#send(request: ReaderRequest): Generator<void, void> {
+    let text = '';
+    for (const piece of jsonPieces(request)) {
+      text += piece;
+      if (text.length < writeChars) continue;
+      this.#child.stdin?.write(text);
+      text = '';
+      yield;
+    }
+    this.#child.stdin?.write(`${text}\n`);
   }
 
   /** The output is not validated: this program wrote it, and validating a million numbers would block the event loop. */

@@ -112,12 +112,24 @@ export const estimateSchema = z.object({
     .describe('the floating pools that serve the feature; absent until the estimate is done'),
 });
 
+/** The fields in which a summary or a table says what it does not list. */
+export const omissions = {
+  folded: z
+    .array(z.enum(['users', 'projects', 'hosts']))
+    .optional()
+    .describe(
+      'the kinds of names that exceed their limit. Further ones count as one, named `(others)`, so hours, units and costs add up, but counts of names are lower bounds',
+    ),
+  omitsIdlePeriods: z.literal(true).optional().describe('the periods in which a feature was not used are left out'),
+};
+
 /** The result of `usageTable`. */
 export const tablePageSchema = z.object({
   csv: z.string().describe('whole lines; the first page begins with a byte order mark and the header'),
   rows: z.int().describe('of the whole table'),
   bytes: z.int().describe('the size of the whole table in UTF-8'),
   next: z.string().optional().describe('the `after` of the next page; absent on the last page'),
+  ...omissions,
 });
 
 export type TablePage = z.infer<typeof tablePageSchema>;

@@ -164,7 +164,7 @@ export const userPageSchema = pageOf(
     seats: z.int().describe('seats currently held or borrowed, across all features'),
     named: z.array(z.object({ feature: z.string(), version: z.string(), since: z.string() })),
   }),
-);
+).extend({ warning: z.string().optional().describe('why users of the usage record may be missing') });
 
 export const actPageSchema = pageOf(
   z.object({

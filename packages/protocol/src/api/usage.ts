@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import { holderDetails } from '../values.ts';
-import { adviceSchema, costsSchema, sizingSchema } from './renewal.ts';
+import { adviceSchema, costsSchema, omissions, sizingSchema } from './renewal.ts';
 
 const seatMs = z.number().describe('the time in use, summed over all seats');
 const seatUse = {
@@ -19,7 +19,7 @@ const heat = z
   .optional()
   .describe('with `feature`: seats in use');
 const periodsOf = <Period extends z.ZodType>(one: Period) =>
-  z.array(one).optional().describe('with `feature` or `detail`: every day or month, including those with no usage');
+  z.array(one).optional().describe('with `feature` or `detail`: every day or month, unless `omitsIdlePeriods` is set');
 
 const poolSchema = z.object({
   feature: z.string(),
@@ -246,7 +246,17 @@ export const usageSchema = z.object({
     .optional()
     .describe('with `detail`: grouped by code, including incidents before the period'),
   costs: costsSchema.optional().describe('if the policy has prices; absent with `user` or `group`'),
-  cut: z.boolean().describe('a list is truncated: query a single feature, or use `lic report`'),
+  cut: z.boolean().describe('the lists are split into pages, of which this is one; all figures cover all pages'),
+  next: z.string().optional().describe('the `after` of the next page; absent on the last page'),
+  totalRows: z
+    .record(z.string(), z.int())
+    .optional()
+    .describe('with `cut`: the rows of each list on all pages, such as `features` or `costs.groups`'),
+  continued: z
+    .array(z.string())
+    .optional()
+    .describe('the lists whose first row repeats the last one of the previous page, with the rest of its inner list'),
+  ...omissions,
   skipped: z.int().describe('lines that are not records: `lic report verify` finds them'),
   isChainBroken: z
     .boolean()

@@ -15,10 +15,12 @@ export type {
   CurveQuery,
   EstimateQuery,
   RecordContext,
+  RecordedUsers,
   SummaryQuery,
   TableQuery,
   UsageReader,
   UserQuery,
+  UsersQuery,
 } from './queries/usage-reader.ts';
 export { type AdminAction, adminActionOf } from './records/admin-actions.ts';
 export { createMask, type UnchainedRecord } from './records/mask.ts';

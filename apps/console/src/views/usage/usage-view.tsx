@@ -56,7 +56,9 @@ function Report({ feature }: { readonly feature: string | undefined }) {
             {usage.from && usage.to && (
               <small>
                 Records from <Moment at={usage.from} /> to <Moment at={usage.to} />.{' '}
-                {usage.cut && 'Very long lists show only the top rows. The CSV files contain all rows.'}
+                {usage.cut && 'Very long lists show only the top rows. The CSV files contain all rows. '}
+                {usage.folded &&
+                  `There are too many ${usage.folded.join(' and ')} to tell apart, so some count as “(others)”.`}
               </small>
             )}
           </>

@@ -1,10 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { parseBySchema } from '@lic/core/internal';
+import { isLicError } from '@lic/interfaces';
 import type { AdminRequest, Query } from '@lic/protocol';
 import type { Estimate, TablePage, Usage, UsageCurve } from '@lic/protocol/api';
 import { verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { filesOf } from '@lic/usage/internal';
+import { filesOf, joinPages } from '@lic/usage/internal';
 import { directoryReader, withEstimates } from '@lic/usage/node';
 import { whyNoFile } from '../../files/read-file.ts';
 import { tokenMissing } from '../../remote/requests.ts';
@@ -27,7 +28,8 @@ export interface FigureSource {
   isSmall(): Promise<boolean>;
   /** The time up to which the record is complete, UTC milliseconds. */
   endMs(): Promise<number>;
-  summary(query: Fields<'usageSummary'>): Promise<Usage>;
+  /** Has all rows. Undefined if the servers can't give them, so that the records must be read. */
+  summary(query: Fields<'usageSummary'>): Promise<Usage | undefined>;
   table(query: Fields<'usageTable'>): Promise<TablePage>;
   curve(query: Fields<'usageCurve'>): Promise<UsageCurve>;
   estimate(query: Fields<'usageEstimate'>): Promise<Estimate>;
@@ -68,11 +70,35 @@ async function serverFigures(options: AdminOptions): Promise<FigureSource> {
       return records - first < smallRecord.recordsMax;
     },
     endMs: async () => runtime.now(),
-    summary: async (query) => parseBySchema(verbResults.usageSummary, await ask({ verb: 'usageSummary', ...query })),
+    summary: (query) =>
+      wholeSummary(query, async (fields) =>
+        parseBySchema(verbResults.usageSummary, await ask({ verb: 'usageSummary', ...fields })),
+      ),
     table: async (query) => parseBySchema(verbResults.usageTable, await ask({ verb: 'usageTable', ...query })),
     curve: async (query) => parseBySchema(verbResults.usageCurve, await ask({ verb: 'usageCurve', ...query })),
     estimate: async (query) => parseBySchema(verbResults.usageEstimate, await ask({ verb: 'usageEstimate', ...query })),
   };
+}
+
+/** Fetches all pages of a summary. Undefined if it exceeds a limit of the servers, or if they can't continue it. */
+export async function wholeSummary(
+  query: Fields<'usageSummary'>,
+  page: (query: Fields<'usageSummary'>) => Promise<Usage>,
+): Promise<Usage | undefined> {
+  try {
+    const first = await page(query);
+    if (first.next === undefined) return first.cut ? undefined : first;
+    const pages: [Usage, ...Usage[]] = [first];
+    for (let after: string | undefined = first.next; after !== undefined; after = pages.at(-1)?.next)
+      pages.push(await page({ ...query, after }));
+    return joinPages(pages);
+  } catch (error) {
+    // Servers of 1.1.0 can't omit idle periods.
+    if (isLicError(error, 'BAD_MESSAGE') && query.detail === 'used')
+      return wholeSummary({ ...query, detail: 'all' }, page);
+    if (isLicError(error, 'USAGE_RECORD_UNREADABLE')) return undefined;
+    throw error;
+  }
 }
 
 async function directoryFigures(path: string): Promise<FigureSource> {

@@ -9,6 +9,7 @@ import { hostedSeatsOf, resolveAccess, resolveServers, resolveVendorKey } from '
 import { signUsage, usagePages } from '../../remote/usage-pages.ts';
 import { backupHeadIn, usageRecordIn } from '../../site/backup/backup-file.ts';
 import type { AdminOptions } from '../admin/admin.ts';
+import { refusingStrayLines } from './stray-lines.ts';
 
 /** Options of every command of `lic report`. */
 export interface SourceOptions extends AdminOptions {
@@ -56,7 +57,7 @@ export async function openRecord(paths: readonly string[], options: SourceOption
     };
   if (paths.length > 0)
     return {
-      lines: linesOfPaths(paths, { whyRefused: whyNoFile }),
+      lines: refusingStrayLines(linesOfPaths(paths, { whyRefused: whyNoFile })),
       trust,
       isLive: await isServersOwn(paths.at(-1) ?? ''),
     };

@@ -29,8 +29,8 @@ function showKind(kind: 'group' | 'project', shares: readonly Share[], costs: Co
   const payers = costs?.[`${kind}s`] ?? [];
   const names = [...new Set([...payers, ...shares].map(({ name }) => name))];
   if (costs === undefined && names.every((name) => name === '')) return;
-  const centsOf = (some: readonly string[]) =>
-    payers.reduce((sum, { name, cents }) => sum + (some.includes(name) ? cents : 0), 0);
+  const paid = new Map(payers.map(({ name, cents }) => [name, cents]));
+  const centsOf = (some: readonly string[]) => some.reduce((sum, name) => sum + (paid.get(name) ?? 0), 0);
   const row = (name: string, cents: number, use = '') =>
     costs ? [name, amountText(cents), `${((100 * cents) / (costs.cents || 1)).toFixed(1)}%`, use] : [name, use];
   const others = names.splice(payersMax);

@@ -48,22 +48,25 @@ function periodsOf({ features }: Usage, per: Period): Section {
   return {
     title: `By ${per}`,
     head: isMetered ? [...head, 'UNITS>'] : head,
-    rows: features.flatMap(({ feature, version, periods = [] }) =>
-      periods
-        .filter(({ peak, denied, units }) => peak + denied + units > 0)
-        .toReversed()
-        .map(({ period, peak, licensed, fullMs, denied, seatMs, units }) => [
-          plain(feature),
-          plain(version),
-          plain(period),
-          String(peak),
-          countText(licensed),
-          warningText(fullMs, hoursText(fullMs)),
-          warningText(denied),
-          hoursText(seatMs),
-          ...(isMetered ? [String(units || '-')] : []),
-        ]),
-    ),
+    rows: features
+      .flatMap((use) =>
+        (use.periods ?? [])
+          .filter(({ peak, denied, units }) => peak + denied + units > 0)
+          .toReversed()
+          .map((one) => [use, one] as const),
+      )
+      .slice(0, periodRowsMax + 1)
+      .map(([{ feature, version }, { period, peak, licensed, fullMs, denied, seatMs, units }]) => [
+        plain(feature),
+        plain(version),
+        plain(period),
+        String(peak),
+        countText(licensed),
+        warningText(fullMs, hoursText(fullMs)),
+        warningText(denied),
+        hoursText(seatMs),
+        ...(isMetered ? [String(units || '-')] : []),
+      ]),
     cut: { rowsMax: periodRowsMax, csv: 'periods' },
   };
 }

@@ -1,6 +1,6 @@
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
 import { plural } from '@lic/interfaces/internal';
-import type { Usage } from '@lic/protocol/api';
+import type { TablePage, Usage } from '@lic/protocol/api';
 import { summaryTables } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { advise, CapacityReport, type SummaryTable, TablePages } from '@lic/usage';
@@ -13,6 +13,7 @@ import { parseSelection, type SelectionOptions } from './record-selection.ts';
 import { isVerified, openRecord } from './record-source.ts';
 import { reportActions, verdictJson } from './report.ts';
 import { withSecondPass } from './second-pass.ts';
+import { showOmissions } from './show-omissions.ts';
 import { showSummary } from './show-summary.ts';
 import { unverifiedText, warnIfNotValid } from './show-verdict.ts';
 import { writeCsv } from './whole-file.ts';
@@ -52,8 +53,9 @@ export async function report(paths: readonly string[], options: ReportOptions): 
   );
   // The records that name the license, the groups and the prices may have been deleted. The summaries still know them.
   const isPartial = mayBeQuick && (verdict.first?.record ?? 1) > 1;
-  const summed = isPartial && (await source.summary({ ...selection, detail: 'all' }));
-  await show(summed ? withTermsOf(summed, usage) : usage, { selection, verdict, holds }, options);
+  const summed = isPartial ? await source.summary({ ...selection, detail: detailOf(options) }) : usage;
+  await show(summed ?? usage, { selection, verdict, holds }, options);
+  if (summed === undefined) printError(withoutSummaries);
   warnIfNotValid(verdict);
   if (!holds && verdict.broken === null) printError(unverifiedText);
   return holds ? 0 : 1;
@@ -78,14 +80,26 @@ function selectionOf(options: ReportOptions): Selection {
   return { from, to, zone, per, target, user, group, ...features };
 }
 
-/** Returns false, and prints nothing, if the chain is broken: only the records can say where. */
+/** The text lists no idle periods, and most tables list no periods at all. */
+const detailOf = ({ json, csv }: ReportOptions): 'all' | 'used' =>
+  json === true || csv === 'periods' ? 'all' : 'used';
+
+/** A period without records, whose summary costs nothing. */
+const afterAllRecords = { from: '9999-01-01' };
+
+/**
+ * Returns false, and prints nothing, if the servers can't give the whole summary, or if the chain is broken: only the
+ * records can say where.
+ */
 async function quickReport(source: FigureSource, selection: Selection, options: ReportOptions): Promise<boolean> {
   const table = tableOf(options);
   const { out } = options;
-  const usage = await source.summary({ ...selection, check: 'chain', ...(table === undefined && { detail: 'all' }) });
-  if (usage.isChainBroken === true) return false;
+  const wanted: Fields<'usageSummary'> =
+    table === undefined ? { ...selection, detail: detailOf(options) } : afterAllRecords;
+  const usage = await source.summary({ ...wanted, check: 'chain' });
+  if (usage === undefined || usage.isChainBroken === true) return false;
   if (table === undefined) await show(usage, { selection }, options);
-  else await writeCsv(out, (after) => source.table({ ...selection, table, after }));
+  else await writeTable(out, (after) => source.table({ ...selection, table, after }));
   return true;
 }
 
@@ -99,7 +113,7 @@ async function readWhole(
   // If the record comes from the servers, seats in use are counted up to the present. With files, nothing is known
   // after the last record.
   const nowMs = paths.length === 0 ? runtime.now() : 0;
-  const figures = new CapacityReport({ ...selection, detail: 'all', isWhole: true, nowMs }, shifts);
+  const figures = new CapacityReport({ ...selection, detail: detailOf(options), isWhole: true, nowMs }, shifts);
   let files = trust.licenses;
   const verdict = await checkUsage(lines, {
     ...trust,
@@ -117,11 +131,16 @@ async function readWhole(
   return { usage: isEverybody ? advise(usage, figures.pricedPast) : usage, verdict, holds };
 }
 
-/** A server's summary is cut, so the long lists stay those of the records. */
-function withTermsOf(summed: Usage, read: Usage): Usage {
-  const { users, projects, denials, longHolds } = read;
-  return summed.cut ? { ...summed, users, projects, denials, longHolds, cut: false } : summed;
+async function writeTable(path: string | undefined, read: (after?: string) => Promise<TablePage>): Promise<void> {
+  await writeCsv(path, async (after) => {
+    const page = await read(after);
+    if (page.next === undefined) showOmissions(page);
+    return page;
+  });
 }
+
+const withoutSummaries =
+  'The oldest records were deleted, and the servers could not summarize the rest. Unused features, groups and prices may be missing.';
 
 const onlyHashesVerified = 'Verified: the chain of records is unbroken. Add --verify to check its signatures too.';
 
@@ -141,10 +160,10 @@ async function show(
     printError(`These features were not licensed in the report period: ${plain(unknown.join(', '))}.`);
   if (table !== undefined) {
     const pages = new TablePages(async () => usage);
-    return writeCsv(out, (after) => pages.page({ ...selection, table, after, nowMs: 0 }));
+    return writeTable(out, (after) => pages.page({ ...selection, table, after, nowMs: 0 }));
   }
   if (json === true) {
-    const { zone, target, features, groups, projects, costs, longHolds, cut } = usage;
+    const { zone, target, features, groups, projects, costs, longHolds, cut, omitsIdlePeriods } = usage;
     const record = verdict === undefined ? null : verdictJson(verdict, holds);
     return print(
       JSON.stringify({
@@ -157,11 +176,13 @@ async function show(
         costs,
         longHolds,
         cut,
+        omitsIdlePeriods,
         record,
       }),
     );
   }
   showSummary(usage, options);
+  showOmissions({ folded: usage.folded });
   if (holds === false) return;
   print('');
   print(style('dim', verdict === undefined ? onlyHashesVerified : verifiedText(verdict)));

@@ -142,8 +142,10 @@ export class QueryService {
       case 'denials':
         return sliced(this.#denials.page(query, caller));
       case 'users': {
-        const recorded = needsRecordedUsers(query, caller) ? await this.#record.users() : [];
-        return sliced(userPage({ ledger, denied: this.#denials.newestFirst(), recorded }, query, caller));
+        const found = needsRecordedUsers(query, caller) ? await this.#record.users(query) : undefined;
+        const recorded = found?.names ?? [];
+        const page = await sliced(userPage({ ledger, denied: this.#denials.newestFirst(), recorded }, query, caller));
+        return found?.warning === undefined ? page : { ...page, warning: found.warning };
       }
       case 'policySeats':
         return sliced(policySeats(ledger, query, { address, seesNames: caller.seesNames }));

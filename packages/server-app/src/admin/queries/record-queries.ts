@@ -1,16 +1,23 @@
 import type { LedgerResult, PriceList } from '@lic/core';
 import { foldCase, parseUsageLine } from '@lic/core/internal';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import type { Query } from '@lic/protocol';
 import type { ActPage, Estimate, History, TablePage, Usage, UsageCurve, UserHistory } from '@lic/protocol/api';
 import { queryLimits } from '@lic/protocol/internal';
-import { adminActionOf, type InForce, type RecordContext, TablePages, type UsageReader } from '@lic/usage';
+import {
+  adminActionOf,
+  type InForce,
+  type RecordContext,
+  type RecordedUsers,
+  TablePages,
+  type UsageReader,
+} from '@lic/usage';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { activeMembers } from '../directory/group-update.ts';
 import { kept } from './kept.ts';
-import { mapInSteps } from './search.ts';
+import { filterInSteps, mapInSteps } from './search.ts';
 
 /** Eight hours. */
 const history = { steps: 96, stepMs: 5 * 60_000 } as const;
@@ -27,6 +34,13 @@ const appliedUsersMax = 10_000;
 
 export interface RecordQueriesParts extends Pick<ServerContext, 'runtime' | 'logger' | 'options' | 'ledger' | 'clock'> {
   readonly usage: Pick<UsageRecorder, 'keep'> | undefined;
+}
+
+/** The users of the record that a search looks at. */
+export interface SearchedUsers {
+  readonly names: readonly string[];
+  /** Why some may be missing. */
+  readonly warning?: string;
 }
 
 /** Answers queries from the usage record. */
@@ -46,7 +60,12 @@ export class RecordQueries {
   constructor(parts: RecordQueriesParts) {
     const { runtime, ledger } = parts;
     this.#parts = parts;
-    this.#pools = kept(runtime, keptMs.pools, async () => ledger.pools().filter(({ metered }) => !metered));
+    this.#pools = kept(runtime, keptMs.pools, () =>
+      inSlices(
+        runtime,
+        filterInSteps(ledger.walkPools(), ({ metered }) => !metered),
+      ),
+    );
     this.#storedUsers = kept(runtime, keptMs.users, () => this.#readUsers());
     this.#peaks = this.#keptPeaks();
     this.#storedActions = this.#keptActions();
@@ -100,7 +119,10 @@ export class RecordQueries {
   async #context(): Promise<RecordContext & { readonly nowMs: number }> {
     const { runtime, ledger, clock } = this.#parts;
     const members = await inSlices(runtime, this.#members());
-    const owners = [...ledger.namedSeats()].filter(({ isFree }) => !isFree);
+    const owners = await inSlices(
+      runtime,
+      filterInSteps(ledger.namedSeats(), ({ isFree }) => !isFree),
+    );
     return {
       nowMs: clock.stampMs(),
       inForce: { licenses: ledger.licenseTexts(), policy: ledger.policy()?.text, owners, members },
@@ -172,28 +194,42 @@ export class RecordQueries {
   }
 
   /** Who has used or was denied a feature lately. Without a usage record, those whom this server has seen. */
-  async users(): Promise<string[]> {
-    return [...(await this.#storedUsers().catch(() => [])), ...this.#appliedUsers];
+  async users({ q = '' }: Query<'users'>): Promise<SearchedUsers> {
+    const words = q.toLowerCase().match(/\S+/g);
+    try {
+      const all = await this.#storedUsers();
+      // A name that did not fit is still found by a word in it.
+      const found = all.isCut && words !== null ? await this.#usersWith(words) : undefined;
+      const names = all.names.concat(found?.names ?? [], [...this.#appliedUsers]);
+      if (!(found ?? all).isCut) return { names };
+      return { names, warning: 'The usage record has too many users to list them all. Search for a name.' };
+    } catch (error) {
+      const names = [...this.#appliedUsers];
+      if (isLicError(error, 'NO_USAGE_RECORD')) return { names };
+      return { names, warning: `The users of the usage record were not searched. ${errorMessage(error)}` };
+    }
   }
 
-  async #readUsers(): Promise<string[]> {
+  async #readUsers(): Promise<RecordedUsers> {
     const applied = [...this.#appliedUsers];
-    const context = await this.#context();
-    const from = new Date(context.nowMs - usersMs).toISOString();
-    const reader = await this.reader();
-    const { users, denials } = await reader.summary({ ...context, from, per: 'year', detail: 'all', isWhole: true });
+    const users = await this.#usersWith(undefined);
     for (const user of applied) this.#appliedUsers.delete(user);
-    const rows = [...users, ...denials.flatMap(({ byUser = [] }) => byUser)];
-    return [...new Set(rows.map(({ user }) => user))].filter((user) => user !== '');
+    return users;
+  }
+
+  async #usersWith(words: readonly string[] | undefined): Promise<RecordedUsers> {
+    const reader = await this.reader();
+    const { nowMs, inForce } = await this.#context();
+    return reader.users?.({ inForce, fromMs: nowMs - usersMs, words }) ?? unsupported('searches for users');
   }
 
   async #readPeaks() {
-    const { ledger, clock } = this.#parts;
+    const { clock } = this.#parts;
     const { steps, stepMs } = history;
     const nowMs = clock.stampMs();
     const fromMs = (Math.floor(nowMs / stepMs) - steps + 1) * stepMs;
     // A pool without records in this time has had the same use throughout.
-    const used = ledger.pools().filter(({ inUse }) => inUse > 0);
+    const used = (await this.#pools()).filter(({ inUse }) => inUse > 0);
     const byPool = new Map(used.map((pool) => [keyOf(pool), steady(pool.inUse)]));
     for (const pool of await (await this.reader()).history({ ...(await this.#context()), fromMs, stepMs, nowMs }))
       byPool.set(keyOf(pool), pool.peaks);

@@ -65,6 +65,17 @@ export function* mapInSteps<Row, Shown>(rows: Iterable<Row>, show: (row: Row) =>
   return shown;
 }
 
+/** Collects the wanted rows, in steps between which other work can run. */
+export function* filterInSteps<Row>(all: Iterable<Row>, isWanted: (row: Row) => boolean): Generator<void, Row[]> {
+  const rows: Row[] = [];
+  let seen = 0;
+  for (const row of all) {
+    if (++seen % rowsPerStep === 0) yield;
+    if (isWanted(row)) rows.push(row);
+  }
+  return rows;
+}
+
 function addTo<Row>(byValue: Map<SortValue, Row[]>, value: SortValue, row: Row): void {
   const equal = byValue.get(value);
   if (equal === undefined) byValue.set(value, [row]);

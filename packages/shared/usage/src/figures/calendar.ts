@@ -1,7 +1,8 @@
 import type { Period } from '@lic/core';
 import type { FeatureUse } from '@lic/protocol/api';
+import { entryOf } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
-import { visitBuckets } from '../tracking/series.ts';
+import { type Bucket, visitBuckets, visitRuns } from '../tracking/series.ts';
 import type { RowTotals } from '../tracking/totals.ts';
 import { quarterMs } from '../tracking/tracker.ts';
 import type { Zone } from './zone.ts';
@@ -28,6 +29,10 @@ export function highestCount(counts: RowTotals['counts'], fromMs: number, toMs: 
   }
   return highest;
 }
+
+type PeriodSum = Pick<Bucket, 'peak' | 'peakAtMs' | 'fullMs' | 'seatMs' | 'denied' | 'units'>;
+
+const emptySum = (): PeriodSum => ({ peak: 0, peakAtMs: 0, fullMs: 0, seatMs: 0, denied: 0, units: 0 });
 
 /** Sums quarter hours into the days, months or years of a time zone, and into its hours of the week. */
 export class Calendar {
@@ -65,22 +70,41 @@ export class Calendar {
     }
   }
 
-  periodsOf({ series, counts }: RowTotals): NonNullable<FeatureUse['periods']> {
-    const sums = this.#periods.map(() => ({ peak: 0, peakAtMs: 0, fullMs: 0, seatMs: 0, denied: 0, units: 0 }));
-    visitBuckets(series, quarterMs, (bucket) => {
-      const sum = sums[this.#periodOf[(bucket.startMs - this.#firstMs) / quarterMs]!];
-      if (sum === undefined) return;
-      if (bucket.peak > sum.peak) [sum.peak, sum.peakAtMs] = [bucket.peak, bucket.peakAtMs];
-      sum.fullMs += bucket.fullMs;
-      sum.seatMs += bucket.seatMs;
-      sum.denied += bucket.denied;
-      sum.units += bucket.units;
-    });
-    return this.#periods.map(({ period, fromMs, toMs }, at) => {
-      const { peak, peakAtMs, ...sum } = sums[at]!;
+  /** The number of its days, months or years. */
+  get periods(): number {
+    return this.#periods.length;
+  }
+
+  periodsOf({ series, counts }: RowTotals, which: 'all' | 'used'): NonNullable<FeatureUse['periods']> {
+    const sums = this.#sumsOf(series);
+    const listed = which === 'all' ? [...this.#periods.keys()] : [...sums.keys()].sort((a, b) => a - b);
+    return listed.map((at) => {
+      const { period, fromMs, toMs } = this.#periods[at]!;
+      const { peak, peakAtMs, fullMs, seatMs, denied, units } = sums.get(at) ?? emptySum();
       const peakAt = peak > 0 ? instant(peakAtMs) : null;
-      return { period, peak, peakAt, ...sum, licensed: highestCount(counts, fromMs, toMs) };
+      return { period, peak, peakAt, fullMs, seatMs, denied, units, licensed: highestCount(counts, fromMs, toMs) };
     });
+  }
+
+  /** By the index of each period that has a bucket. */
+  #sumsOf(series: RowTotals['series']): ReadonlyMap<number, PeriodSum> {
+    const sums = new Map<number, PeriodSum>();
+    visitRuns(series, quarterMs, (bucket, repeats) => {
+      const endMs = bucket.startMs + repeats * quarterMs;
+      for (let atMs = Math.max(bucket.startMs, this.#firstMs); atMs < endMs; ) {
+        const at = this.#periodOf[(atMs - this.#firstMs) / quarterMs];
+        if (at === undefined) return;
+        const times = (Math.min(endMs, this.#periods[at]!.toMs) - atMs) / quarterMs;
+        const sum = entryOf(sums, at, emptySum);
+        if (bucket.peak > sum.peak) [sum.peak, sum.peakAtMs] = [bucket.peak, atMs + bucket.peakAtMs - bucket.startMs];
+        sum.fullMs += times * bucket.fullMs;
+        sum.seatMs += times * bucket.seatMs;
+        sum.denied += times * bucket.denied;
+        sum.units += times * bucket.units;
+        atMs += times * quarterMs;
+      }
+    });
+    return sums;
   }
 
   heatOf({ series }: RowTotals): NonNullable<FeatureUse['heat']> {

@@ -11,6 +11,9 @@ const stepMinutes = [1, 2, 5, 15, 30, 60, 120, 180, 360, 720];
 /** Steps below a quarter hour are made from single records, so they are limited to a range that is quickly read. */
 const fineMsMax = 2 * dayMs;
 
+/** The most steps in all curves of an answer. A feature with very many versions gets longer steps. */
+export const curveStepsMax = 40_000;
+
 /** A time range in steps. `bucketMs` is the resolution that they need. */
 export interface Steps extends TimeSpan {
   readonly stepMs: number;
@@ -31,9 +34,11 @@ export function stepsOver({ fromMs, toMs }: TimeSpan, stepsMax: number = queryLi
 }
 
 /** The curves of a feature's versions and of the pools that serve it, from a tally of the same steps. */
-export function curvesOf(tally: Tally, feature: string, steps: Steps): UsageCurve {
+export function curvesOf(tally: Tally, feature: string, asked: Steps): UsageCurve {
   const isIt = ({ id }: Row) => id.feature === feature;
   const rows = rowsOf(tally).filter((row) => (isIt(row) || row.members.some(isIt)) && isListed(row));
+  const factor = Math.ceil((rows.length * (asked.toMs - asked.fromMs)) / asked.stepMs / curveStepsMax);
+  const steps = { ...asked, stepMs: Math.max(1, factor) * asked.stepMs };
   return {
     from: instant(steps.fromMs),
     to: instant(steps.toMs),

@@ -17,16 +17,14 @@ import { addUnknownGrants } from './unknown-grants.ts';
 import { visitUses, type Whose } from './uses.ts';
 import { Zone } from './zone.ts';
 
-/**
- * The maximum rows of each list in a summary. The summary is parsed in the server's event loop, so it must stay small.
- */
-export const summaryRowsMax = 2_000;
+/** A summary with more periods of all its features leaves out the idle ones, so that its size follows the use. */
+export const periodRowsMax = 500_000;
 
 /** The percentage of requests that should get a seat at once. */
 const defaultTarget = 99;
 
 /** What a summary shows of a tally. */
-export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer'> & {
+export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after'> & {
   /** Receives the model of demand of each floating pool that is listed. */
   readonly onModel?: (use: FeatureUse, model: Pick<DemandModel, 'outcomeWith'>) => void;
 };
@@ -47,7 +45,8 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
   const isWanted = ({ id }: Pick<Row, 'id'>) =>
     isAbout({ feature: id.feature, ...(id.pool && { takes: id.pool }) }, names);
   const rows = all.filter((row) => (isWanted(row) || row.members.some(isWanted)) && isListed(row));
-  const listed = featuresOf(rows, tally, span, options);
+  const listed = new Map(rows.map((row) => [row, featureUseOf(row, options)]));
+  const omissions = needsSeries(options) && addPeriods(listed, tally, span, options);
   addDates(listed, tally);
   for (const [row, use] of listed) {
     if ((options.user ?? options.group) !== undefined || !hasDemandModel(row)) continue;
@@ -70,32 +69,32 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
     units: unitsOf(listed, options),
     ...(detail !== undefined && { incidents: [...totals.incidents.all] }),
     cut: false,
+    ...omissions,
     skipped: totals.skipped,
     missing: totals.missing,
   };
 }
 
-/** Keeps the first rows of each list. */
-export function cutRows(figures: Usage): Usage {
-  const lists = ['features', 'pools', 'users', 'groups', 'projects', 'denials', 'units', 'longHolds'] as const;
-  const long = lists.filter((name) => figures[name].length > summaryRowsMax);
-  const first = Object.fromEntries(long.map((name) => [name, figures[name].slice(0, summaryRowsMax)]));
-  return { ...figures, ...first, cut: long.length > 0 };
-}
-
-function featuresOf(rows: readonly Row[], { recorded }: Tally, span: TimeSpan, options: FigureOptions) {
-  const listed = new Map(rows.map((row) => [row, featureUseOf(row, options)]));
-  if (!needsSeries(options)) return listed;
-  const { zone = 'UTC', per = 'day', feature } = options;
+function addPeriods(
+  listed: ReadonlyMap<Row, FeatureUse>,
+  { recorded }: Tally,
+  span: TimeSpan,
+  { zone = 'UTC', per = 'day', feature, detail }: FigureOptions,
+): Pick<Usage, 'omitsIdlePeriods'> {
   const isOpen = recorded !== undefined && recorded.toMs < span.toMs;
   const calendar = new Calendar(recorded ?? { fromMs: 0, toMs: 0 }, { zone: new Zone(zone), per, isOpen });
+  const which = detail === 'used' || listed.size * calendar.periods > periodRowsMax ? 'used' : 'all';
   for (const [{ totals }, use] of listed) {
-    use.periods = calendar.periodsOf(totals);
+    use.periods = calendar.periodsOf(totals, which);
     if (feature !== undefined) use.heat = calendar.heatOf(totals);
   }
-  for (const [{ pool }, { periods = [] }] of listed)
-    for (const [at, { fullMs }] of ((pool && listed.get(pool)?.periods) ?? []).entries()) periods[at]!.fullMs = fullMs;
-  return listed;
+  for (const [{ members }, { periods = [] }] of listed) {
+    if (members.length === 0) continue;
+    const fullMsIn = new Map(periods.map(({ period, fullMs }) => [period, fullMs]));
+    for (const member of members)
+      for (const one of listed.get(member)?.periods ?? []) one.fullMs = fullMsIn.get(one.period) ?? 0;
+  }
+  return which === 'used' ? { omitsIdlePeriods: true } : {};
 }
 
 function addDates(listed: ReadonlyMap<Row, FeatureUse>, { recorded, state }: Tally): void {

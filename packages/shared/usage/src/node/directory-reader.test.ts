@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import { usageFileName } from '@lic/core/internal';
 import { expect, it } from 'vitest';
-import { summaryRowsMax } from '../figures/usage-figures.ts';
+import { summaryRowsMax } from '../queries/summary-pages.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
 

@@ -4,9 +4,10 @@ import { queryLimits } from '@lic/protocol/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { curveOf, curvesOf, stepsOver } from '../figures/curves.ts';
 import { rowsOf } from '../figures/rows.ts';
-import { cutRows, figuresOf, needsSeries } from '../figures/usage-figures.ts';
+import { figuresOf, needsSeries } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import { FewerSeatsByPool } from '../queries/fewer-seats.ts';
+import { SummaryPages } from '../queries/summary-pages.ts';
 import { TablePages } from '../queries/table-pages.ts';
 import type { RecordContext, SummaryQuery, UsageReader } from '../queries/usage-reader.ts';
 import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
@@ -20,6 +21,7 @@ import { type PolicyTerms, termsIn } from '../tracking/policy-history.ts';
 import { initialState, recordsOf } from '../tracking/tracker-state.ts';
 import { type ChainEnds, FileChain } from './file-chain.ts';
 import { linesOfPaths } from './record-files.ts';
+import { recordedUsers } from './recorded-users.ts';
 import { always, visitLines } from './summary.ts';
 import { type CacheOptions, SummaryCache } from './summary-cache.ts';
 import { tally } from './tally.ts';
@@ -54,8 +56,10 @@ export interface DirectoryReader extends Required<Omit<UsageReader, 'estimate'>>
 export function directoryReader(folder: string, options: CacheOptions = {}): DirectoryReader {
   const open = ({ inForce }: RecordContext) => SummaryCache.open(folder, options, inForce);
   const tables = new TablePages((query) => reader.summary(query));
+  const pages = new SummaryPages((query) => reader.summary({ ...query, isWhole: true }));
   const reader: DirectoryReader = {
     async summary(query) {
+      if (query.isWhole !== true) return pages.page(query);
       const { nowMs, fewer, inForce } = query;
       const span = spanOf(query);
       const counted = await tally(await open(query), { span, nowMs, people: true, series: needsSeries(query) });
@@ -70,9 +74,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         pools.addTo(figures, terms.userKey);
       }
       const past = pricedPast(counted.totals, terms, query);
-      const advised =
-        (query.user ?? query.group) === undefined ? Object.assign(figures, advise(figures, past)) : figures;
-      return query.isWhole === true ? advised : cutRows(advised);
+      return (query.user ?? query.group) === undefined ? advise(figures, past) : figures;
     },
 
     table: (query) => tables.page(query),
@@ -127,6 +129,8 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         total,
       };
     },
+
+    users: async (query) => recordedUsers(await open(query), query),
 
     async acts(query) {
       let actions: readonly AdminAction[] = [];

@@ -7,7 +7,7 @@ import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-const format = 9;
+const format = 10;
 /** The oldest format whose states a tracker can go on from. */
 export const stateFormatMin = 7;
 /** The start of a file: the length of the header, and its checksum. */

@@ -5,6 +5,7 @@ import { foldCase, parseUsageLine } from '@lic/core/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
 import { entryOf } from '../records/seat-records.ts';
+import { userOf } from '../records/user-of.ts';
 import type { Shift } from '../time/shifts.ts';
 import { type PlacedRecord, Timeline } from '../time/timeline.ts';
 import { addStored, type StoredTotals, storeTotals } from '../tracking/stored-totals.ts';
@@ -56,6 +57,10 @@ export class Summary {
 
   async actions(): Promise<readonly AdminAction[]> {
     return (await this.#json<AdminAction[]>('actions')) ?? [];
+  }
+
+  async users(): Promise<readonly string[]> {
+    return (await this.#json<string[]>('users')) ?? [];
   }
 
   /** @param isUser Selects among the spellings of the name. */
@@ -124,11 +129,14 @@ export async function summarize(path: string, opening: TrackerState, shifts: rea
   const tracker = new Tracker({ span: always, totals, state: opening, onEvent });
   const timeline = new Timeline(shifts, opening.last);
   const chain = new FileChain();
+  const users = new Set<string>();
   const digest = await digestOfFile(path, (text) => {
     chain.take(text);
     const record = trackLine(tracker, timeline, text);
     const action = record && adminActionOf(record);
     if (action) actions.push(action);
+    const user = record && userOf(record);
+    if (user) users.add(user);
   });
   const closing = tracker.pause();
   const byUser = new Map<string, unknown[]>();
@@ -143,6 +151,7 @@ export async function summarize(path: string, opening: TrackerState, shifts: rea
     opening,
     closing,
     ...storeTotals(totals),
+    ...(users.size > 0 && { users: [...users] }),
     ...(actions.length > 0 && { actions }),
     ...Object.fromEntries(byUser),
   };

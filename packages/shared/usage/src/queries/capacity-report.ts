@@ -1,5 +1,5 @@
 import type { Usage } from '@lic/protocol/api';
-import { cutRows, figuresOf } from '../figures/usage-figures.ts';
+import { figuresOf } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
@@ -10,6 +10,7 @@ import { termsIn } from '../tracking/policy-history.ts';
 import { Totals } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
 import { FewerSeatsByPool } from './fewer-seats.ts';
+import { PagedSummary } from './summary-pages.ts';
 import type { SummaryQuery } from './usage-reader.ts';
 
 /** Answers `usageSummary` in one pass over records. `directoryReader` gives the same figures from its summaries. */
@@ -55,6 +56,6 @@ export class CapacityReport {
     const figures = figuresOf(tally, this.span, this.#query, terms);
     this.pricedPast = pricedPast(tally.totals, terms, this.#query);
     this.#fewer?.addTo(figures, terms.userKey);
-    return this.#query.isWhole === true ? figures : cutRows(figures);
+    return this.#query.isWhole === true ? figures : new PagedSummary(figures).page(0);
   }
 }

@@ -4,27 +4,22 @@ import type { SummaryTable } from '@lic/protocol';
 import type { TablePage, Usage } from '@lic/protocol/api';
 import { filterFeatures } from '@lic/protocol/internal/api';
 import { type Condition, summaryColumns, summaryLines } from '../csv/summary-csv.ts';
+import { KeptResults, type PagedResult, pagedIdOf } from './kept-results.ts';
 import type { SummaryQuery, TableQuery } from './usage-reader.ts';
 
 /** A page passes through the server's event loop, so it must stay small. It ends with the line that reaches this. */
 export const pageCharsMax = 256 * 1024;
-/** Tables that are kept for their next pages. Any other is computed again. */
-const keptMax = 2;
 
-interface Table {
+interface Table extends PagedResult {
   readonly lines: readonly string[];
-  readonly bytes: number;
-  /** The end of its period and a hash of its text. */
-  readonly id: string;
+  /** What each page says about the whole table. */
+  readonly facts: Omit<TablePage, 'csv' | 'next'>;
 }
 
-/**
- * Cuts whole tables of a summary into pages of CSV. All pages belong to the same state of the record: a reader that did
- * not make the first page computes the table up to the same time, and refuses if the result differs.
- */
+/** Cuts whole tables of a summary into pages of CSV, which all belong to the same state of the record. */
 export class TablePages {
   readonly #summary: (query: SummaryQuery) => Promise<Usage>;
-  readonly #kept = new Map<string, Table>();
+  readonly #kept = new KeptResults<Table>();
 
   constructor(summary: (query: SummaryQuery) => Promise<Usage>) {
     this.#summary = summary;
@@ -32,25 +27,14 @@ export class TablePages {
 
   /** Rejects with `USAGE_RECORD_UNREADABLE` if the page can't be one of a whole table. */
   async page({ after, ...query }: TableQuery): Promise<TablePage> {
-    const [toMs, hash, first = 0] = after?.split('-') ?? [];
-    const table = after === undefined ? await this.#table(query) : await this.#again(query, Number(toMs), hash);
-    const { lines, bytes, id } = table;
-    let end = Number(first);
+    const { result, position } = await this.#kept.find(after, (end) => this.#table({ ...query, ...end }));
+    const { lines, facts } = result;
+    let end = position;
     for (let chars = 0; end < lines.length && chars < pageCharsMax; end++) chars += lines[end]!.length;
-    const page = { csv: lines.slice(Number(first), end).join(''), rows: lines.length - 1, bytes };
-    this.#kept.delete(id);
-    if (end >= lines.length) return page;
-    this.#kept.set(id, table);
-    for (const oldest of [...this.#kept.keys()].slice(0, -keptMax)) this.#kept.delete(oldest);
-    return { ...page, next: `${id}-${end}` };
-  }
-
-  async #again(query: TableQuery, toMs: number, hash = ''): Promise<Table> {
-    const id = `${toMs}-${hash}`;
-    const table =
-      this.#kept.get(id) ?? (await this.#table({ ...query, to: new Date(toMs).toISOString(), nowMs: toMs }));
-    if (table.id === id) return table;
-    throw new LicError('USAGE_RECORD_UNREADABLE', 'The usage data changed during the export. Start the export again.');
+    const page = { csv: lines.slice(position, end).join(''), ...facts };
+    if (end < lines.length) return { ...page, next: this.#kept.keep(result, end) };
+    this.#kept.forget(result);
+    return page;
   }
 
   async #table({ table, q, advised, where, ...query }: TableQuery): Promise<Table> {
@@ -78,8 +62,13 @@ export class TablePages {
       conditions,
     );
     const text = lines.join('');
-    const id = `${Date.parse(usage.to ?? '')}-${sha256Hex(text).slice(0, 16)}`;
-    return { lines, bytes: new TextEncoder().encode(text).length, id };
+    const facts = {
+      rows: lines.length - 1,
+      bytes: new TextEncoder().encode(text).length,
+      ...(usage.folded && { folded: usage.folded }),
+      ...(table === 'periods' && usage.omitsIdlePeriods && { omitsIdlePeriods: usage.omitsIdlePeriods }),
+    };
+    return { lines, facts, id: pagedIdOf(usage.to, sha256Hex(text)) };
   }
 }
 

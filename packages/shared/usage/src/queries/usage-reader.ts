@@ -15,7 +15,7 @@ export type SummaryQuery = Omit<Query<'usageSummary'>, 'verb'> &
   Pick<FigureOptions, 'onModel'> &
   RecordContext & {
     readonly nowMs: number;
-    /** Returns all rows. Otherwise each list is cut at 2 000. */
+    /** Returns all rows. Otherwise a large summary is split into pages. */
     readonly isWhole?: boolean;
     /** The active prices. By default they are those of the record's newest policy. Earlier prices come from the record. */
     readonly prices?: PriceList | undefined;
@@ -32,6 +32,21 @@ export type CurveQuery = Omit<Query<'usageCurve'>, 'verb'> & RecordContext & { r
 /** The parameters of `GET /api/v1/usage/user`, and `nowMs` as in {@link SummaryQuery}. */
 export type UserQuery = Omit<Query<'userHistory'>, 'verb'> & RecordContext & { readonly nowMs: number };
 
+/** Selects the users of a record. */
+export interface UsersQuery extends RecordContext {
+  /** Those of the files that have records from this time on. */
+  readonly fromMs: number;
+  /** Only names that contain one of these words, which are in lower case. */
+  readonly words?: readonly string[] | undefined;
+}
+
+/** The names in a record, from its newest file backwards. */
+export interface RecordedUsers {
+  readonly names: readonly string[];
+  /** Earlier files have more names than an answer may have. */
+  readonly isCut: boolean;
+}
+
 /**
  * Answers queries from a server's usage record. A query may take seconds, so it should not run in the server's event
  * loop. Times are UTC milliseconds.
@@ -40,6 +55,8 @@ export interface UsageReader {
   summary(query: SummaryQuery): Promise<Usage>;
   curve?(query: CurveQuery): Promise<UsageCurve>;
   userHistory?(query: UserQuery): Promise<UserHistory>;
+  /** Who has used a feature, or has asked for one. */
+  users?(query: UsersQuery): Promise<RecordedUsers>;
   table?(query: TableQuery): Promise<TablePage>;
   /** Begins an estimate, or joins the same one. Resolves soon, if necessary with the progress alone. */
   estimate?(query: EstimateQuery): Promise<Estimate>;

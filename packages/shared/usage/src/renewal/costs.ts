@@ -48,9 +48,10 @@ export function costsOf(usage: Usage, past: PricedPast): Costs | undefined {
     }));
   const currency = timeline.currency ?? past.prices?.currency;
   if (currency === undefined || (priced.length === 0 && past.prices === undefined)) return undefined;
+  const selectedPart = selectedPartsIn(usage);
   const features = priced.map(({ use: { feature, version }, ofTime, charges }) => {
     const ofUnits = Math.round(Math.max(0, sum(charges.map(({ cents }) => cents))));
-    return selectedPart({ feature, version, cents: ofTime.cents + ofUnits, unusedCents: ofTime.unusedCents }, usage);
+    return selectedPart({ feature, version, cents: ofTime.cents + ofUnits, unusedCents: ofTime.unusedCents });
   });
   const used = new Map<string, number>();
   for (const { feature, cents, unusedCents } of features)
@@ -114,14 +115,28 @@ function chargesOf(all: Iterable<DatedUnits>, prices: readonly PricedSpan[]): re
 }
 
 /** A summary of some features of a suite or token pool has only their share of its cost. */
-function selectedPart(cost: Costs['features'][number], { features, projects }: Usage): Costs['features'][number] {
-  if (!features.some(({ pool }) => pool?.feature === cost.feature)) return cost;
-  const isOfPool = ({ feature, pool = feature }: Share) => pool === cost.feature;
-  const wholeMs = sum(features.filter((use) => !use.pool && use.feature === cost.feature).map(({ seatMs }) => seatMs));
-  const share = sum(projects.filter(isOfPool).map(({ seatMs }) => seatMs)) / wholeMs;
-  // The shares are rounded to milliseconds.
-  if (!(share < 0.9999)) return cost;
-  return { ...cost, cents: Math.round(share * (cost.cents - cost.unusedCents)), unusedCents: 0 };
+function selectedPartsIn({
+  features,
+  projects,
+}: Usage): (cost: Costs['features'][number]) => Costs['features'][number] {
+  const pools = new Set(features.map(({ pool }) => pool?.feature));
+  const wholeMs = seatMsBy(features, (use) => (use.pool ? '' : use.feature));
+  const selectedMs = seatMsBy(projects, ({ feature, pool = feature }) => pool);
+  return (cost) => {
+    const share = (selectedMs.get(cost.feature) ?? 0) / (wholeMs.get(cost.feature) ?? 0);
+    // The shares are rounded to milliseconds.
+    if (!(pools.has(cost.feature) && share < 0.9999)) return cost;
+    return { ...cost, cents: Math.round(share * (cost.cents - cost.unusedCents)), unusedCents: 0 };
+  };
+}
+
+function seatMsBy<Row extends { readonly seatMs: number }>(
+  rows: readonly Row[],
+  keyOf: (row: Row) => string,
+): ReadonlyMap<string, number> {
+  const sums = new Map<string, number>();
+  for (const row of rows) sums.set(keyOf(row), (sums.get(keyOf(row)) ?? 0) + row.seatMs);
+  return sums;
 }
 
 /** The calendar months that a period touches. */

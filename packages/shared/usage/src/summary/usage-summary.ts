@@ -3,6 +3,7 @@ import type { Usage } from '@lic/protocol/api';
 import { figuresOf } from '../figures/usage-figures.ts';
 import { Zone } from '../figures/zone.ts';
 import type { UnchainedRecord } from '../records/mask.ts';
+import { entryOf, poolKey } from '../records/seat-records.ts';
 import type { RecordSelection } from '../records/selection.ts';
 import { HeldBack } from '../time/held-back.ts';
 import type { Incidents } from '../tracking/incidents.ts';
@@ -79,6 +80,8 @@ export interface UsageSummary {
   /** The ten longest waits. */
   readonly waits: readonly Wait[];
   readonly users: readonly HolderUse[];
+  /** The kinds of names that exceed their limit. Further names count as one, named `(others)`. */
+  readonly folded?: Usage['folded'];
 }
 
 export interface SummaryOptions extends RecordSelection {
@@ -86,7 +89,7 @@ export interface SummaryOptions extends RecordSelection {
   readonly per: Period;
 }
 
-/** Summarizes a usage record in one pass. Its memory grows with users, features and time, not with records. */
+/** Summarizes a usage record in one pass. Its memory grows with features and time, and up to a limit with names. */
 export class UsageReport {
   readonly #options: SummaryOptions;
   readonly #tracker: Tracker;
@@ -113,7 +116,7 @@ export class UsageReport {
   end(nowMs = 0): UsageSummary {
     this.#records.end();
     const { span, features, per } = this.#options;
-    const options = { per, features: features && [...features], detail: 'all' } as const;
+    const options = { per, features: features && [...features], detail: 'used' } as const;
     return usageSummaryOf(figuresOf(this.#tracker.end(nowMs), span, options));
   }
 }
@@ -122,14 +125,15 @@ export class UsageReport {
 export function usageSummaryOf(usage: Omit<Usage, 'skipped'>): UsageSummary {
   const { from, to, incidents = [], features, waits } = usage;
   const zone = new Zone(usage.zone);
-  const startOf = (period: string) => new Date(zone.startMs(period)).toISOString();
+  const starts = new Map<string, string>();
+  const startOf = (period: string) => entryOf(starts, period, () => new Date(zone.startMs(period)).toISOString());
+  const metered = new Map(features.filter((use) => use.units).map((use) => [poolKey(use), use]));
   const pools = usage.pools.map(({ feature, version, seats, periods = [], ...use }) => ({
     ...{ feature, version, seats, ...seatUseOf(use) },
     periods: periods.filter(({ peak }) => peak > 0).map((one) => ({ from: startOf(one.period), ...seatUseOf(one) })),
   }));
   const units = usage.units.map(({ feature, version, used, byUser = [] }) => {
-    const { periods = [] } =
-      features.find((one) => one.units && one.feature === feature && one.version === version) ?? {};
+    const { periods = [] } = metered.get(poolKey({ feature, version })) ?? {};
     const spent = periods
       .filter((one) => one.units !== 0)
       .map((one) => ({ from: startOf(one.period), used: one.units }));
@@ -143,6 +147,7 @@ export function usageSummaryOf(usage: Omit<Usage, 'skipped'>): UsageSummary {
     units,
     denials: usage.denials.map(({ feature, code, times, byUser = [] }) => ({ feature, code, times, users: byUser })),
     waits,
+    ...(usage.folded && { folded: usage.folded }),
     users: usage.users
       .filter(({ grants, seatMs }) => grants > 0 || seatMs > 0)
       .map(({ feature, user, hosts, grants, seatMs, longestMs }) => ({

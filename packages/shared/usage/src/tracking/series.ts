@@ -119,6 +119,21 @@ export class SeriesWriter {
  * time with a part of its figures. The same object is passed for every bucket.
  */
 export function visitBuckets(series: readonly Uint8Array[], bucketMs: number, visit: (bucket: Bucket) => void): void {
+  visitRuns(series, bucketMs, (bucket, repeats) => {
+    for (let repeat = 0; repeat < repeats; repeat++) {
+      visit(bucket);
+      bucket.startMs += bucketMs;
+      bucket.peakAtMs += bucketMs;
+    }
+  });
+}
+
+/** Like {@link visitBuckets}, but visits only the first of equal buckets, with their number. */
+export function visitRuns(
+  series: readonly Uint8Array[],
+  bucketMs: number,
+  visit: (first: Bucket, repeats: number) => void,
+): void {
   const bucket = emptyBucket(0);
   for (const bytes of series) {
     const numbers = new VarintReader(bytes);
@@ -126,18 +141,15 @@ export function visitBuckets(series: readonly Uint8Array[], bucketMs: number, vi
       startMs += numbers.next() * bucketMs;
       const repeats = numbers.next();
       bucket.peak = numbers.next();
-      const peakAfterMs = numbers.next();
+      bucket.startMs = startMs;
+      bucket.peakAtMs = startMs + numbers.next();
       bucket.levelMs = numbers.next();
       bucket.seatMs = bucket.levelMs + numbers.next();
       bucket.fullMs = numbers.next();
       bucket.queued = numbers.next();
       bucket.denied = numbers.next();
       bucket.units = numbers.next();
-      for (let repeat = 0; repeat < repeats; repeat++) {
-        bucket.startMs = startMs + repeat * bucketMs;
-        bucket.peakAtMs = bucket.startMs + peakAfterMs;
-        visit(bucket);
-      }
+      visit(bucket, repeats);
     }
   }
 }

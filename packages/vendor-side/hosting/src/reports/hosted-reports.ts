@@ -95,6 +95,7 @@ export class HostedReports {
         curve: (query) => ask((reader) => reader.curve(query)),
         history: (query) => ask((reader) => reader.history(query)),
         userHistory: (query) => ask((reader) => reader.userHistory(query)),
+        users: (query) => ask((reader) => reader.users(query)),
         acts: (query) => ask((reader) => reader.acts(query)),
         statement: (query) => ask((reader) => reader.statement(query)),
         estimate: (query) => estimates.ask(query),
