@@ -162,8 +162,8 @@ export interface Client<Feature extends string = string> extends Listenable<Clie
    */
   consume(feature: Feature, options?: ConsumeOptions): Promise<Consumed>;
   /**
-   * Fetches the status report that `lic status --json` prints, through any server. Users and hosts are unmasked if
-   * `token` is the admin token of the server that is asked.
+   * Fetches the status report through any server, with all its pools. `grantsCut` and `reservationsCut` flag incomplete
+   * lists. Users and hosts are unmasked if `token` is the admin token of the server that is asked.
    */
   status(options?: StatusOptions): Promise<StatusReport>;
   /**

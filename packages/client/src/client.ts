@@ -1,5 +1,6 @@
 import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
+import { withAllPools } from '@lic/protocol/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { withClientTraced } from '#tracing';
 import type { BorrowReturns } from './borrow/borrow-returns.ts';
@@ -329,14 +330,17 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
 
   async status(options: StatusOptions = {}): Promise<StatusReport> {
     checkCall('status', options);
-    const { signal, ...request } = options;
-    const message = await this.#ask({ t: 'status', ...request }, { signal });
-    return message.t === 'statusAnswer' ? message.report : unexpected(message.t);
+    const { signal, ...sender } = options;
+    const message = await this.#ask({ t: 'status', ...sender }, { signal });
+    return withAllPools(message.t === 'statusAnswer' ? message.report : unexpected(message.t), async (request) => {
+      const page = await this.#ask({ t: 'admin', ...sender, request }, { signal });
+      return page.t === 'adminAnswer' ? page.result : unexpected(page.t);
+    });
   }
 
   async features(options: AbortOptions = {}): Promise<readonly LicensedFeature[]> {
     checkAbortOptions('features', options);
-    await this.status(options);
+    await this.#ask({ t: 'status' }, options);
     const { license } = this.#trust;
     return license ? listFeatures(license.entitlements, { kind: 'server' }) : [];
   }

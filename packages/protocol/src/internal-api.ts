@@ -8,7 +8,7 @@ export { anyOrigin, originExpected, originFrom } from './api/origin.ts';
 export { pageRefusal } from './api/page-refusal.ts';
 export { describePool, reportedTimeline, stepsOfPool } from './api/pool-timeline.ts';
 export { type Costs, type Sizing, tablePageSchema } from './api/renewal.ts';
-export { describeReservations } from './api/reservations.ts';
+export { describeReservations, reservationsDescribed } from './api/reservations.ts';
 export { describeRollback } from './api/rollback.ts';
 export {
   callerSchema,

@@ -73,7 +73,7 @@ export interface Wanted extends WantedFeature {
 /** A request without a session. */
 export type SessionlessRequest =
   | { readonly t: 'status'; readonly token?: string }
-  | { readonly t: 'admin'; readonly token: string; readonly request: AdminRequest }
+  | { readonly t: 'admin'; readonly token?: string; readonly request: AdminRequest }
   | { readonly t: 'return'; readonly borrow: string }
   | { readonly t: 'present'; readonly token: string };
 

@@ -12,7 +12,7 @@ export const meSchema = callerSchema.extend({
 });
 
 /** The report without its grants. The event `status` has all pools, and `change` only those that have changed. */
-export const statusEventSchema = statusReportSchema.omit({ grants: true, grantsCut: true });
+export const statusEventSchema = statusReportSchema.omit({ grants: true, grantsCut: true, grantCount: true });
 
 /** The answer to an admin request. */
 export const outcomeSchema = z.object({

@@ -80,7 +80,8 @@ export function statusRoutes(context: ApiContext): Route[] {
     {
       method: 'get',
       path: '/api/v1/status',
-      description: 'The same report as `lic status --json`',
+      description:
+        'The status report. In a large one, `grantsCut`, `poolsCut` and `reservationsCut` flag incomplete lists',
       output: statusReportSchema,
       async answer(call) {
         const report = await call.afterYield((await accessOf(backend, call.exchange)).status());

@@ -1,4 +1,5 @@
 import { LicError } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import type { StatusReport } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
 import { sleep } from '@lic/runtime/internal/async';
@@ -70,24 +71,35 @@ export class StatusFeed {
   async #ask(access: ApiAccess, afterMs: number): Promise<State> {
     const { runtime } = this.#context;
     if (afterMs > 0) await sleep(runtime, afterMs, { keepAlive: false });
-    this.#state = stateOf(await access.status(), this.#state);
+    this.#state = await inSlices(runtime, stateOf(await access.status(), this.#state));
     this.#dueMs = runtime.monotonic() + httpTiming.eventEveryMs;
     return this.#state;
   }
 }
 
-function stateOf(report: StatusReport, before: State | undefined): State {
-  const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...fields } = report;
+const poolsPerStep = 256;
+
+function* stateOf(report: StatusReport, before: State | undefined): Generator<void, State> {
+  const { grants: _grants, grantsCut: _grantsCut, grantCount: _grantCount, pools: rows, ...fields } = report;
   const head = JSON.stringify(fields);
   // Each event makes a console read its lists again, so the mere passing of time causes one a minute.
   const comparisonKey = JSON.stringify({ ...fields, licenseTime: minuteOf(report.licenseTime) });
-  const pools = new Map(rows.map((pool) => [`${pool.feature} ${pool.version}`, JSON.stringify(pool)]));
-  const changed = [...pools].filter(([key, text]) => before?.pools.get(key) !== text);
-  const hasSamePools = before?.pools.size === pools.size && changed.every(([key]) => before.pools.has(key));
+  const pools = new Map<string, string>();
+  const changed: string[] = [];
+  let hasNewPools = false;
+  for (const pool of rows) {
+    const key = `${pool.feature} ${pool.version}`;
+    const text = JSON.stringify(pool);
+    const textBefore = before?.pools.get(key);
+    if (text !== textBefore) changed.push(text);
+    hasNewPools ||= textBefore === undefined;
+    if (pools.set(key, text).size % poolsPerStep === 0) yield;
+  }
+  const hasSamePools = before?.pools.size === pools.size && !hasNewPools;
   if (hasSamePools && changed.length === 0 && comparisonKey === before.comparisonKey) return before;
   const withPools = (texts: readonly string[]): string => `${head.slice(0, -1)},"pools":[${texts.join(',')}]}`;
   const whole = eventOf('status', withPools([...pools.values()]));
-  const change = hasSamePools ? eventOf('change', withPools(changed.map(([, text]) => text))) : whole;
+  const change = hasSamePools ? eventOf('change', withPools(changed)) : whole;
   return { number: (before?.number ?? 0) + 1, comparisonKey, pools, change, whole };
 }
 

@@ -3,10 +3,9 @@ import { splitLicenses } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import type { LmstatFacts } from '@lic/flexnet/lmstat';
 import { isLicError } from '@lic/interfaces';
-import type { StatusReport } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
-import { queryLimits } from '@lic/protocol/internal';
-import { grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
+import { queryLimits, type WantedReservations } from '@lic/protocol/internal';
+import { queuePageSchema } from '@lic/protocol/internal/api';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
@@ -22,6 +21,7 @@ import {
 } from '../../remote/requests.ts';
 import { type Access, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import type { PathServer } from './license-path.ts';
+import { withGrants, withPools } from './whole-report.ts';
 
 const limit = queryLimits.rowsMax;
 
@@ -33,14 +33,13 @@ interface Request {
   /** Replaces the servers of the options. */
   readonly path: readonly PathServer[] | undefined;
   readonly hasHolders: boolean;
+  readonly reservations: WantedReservations;
   readonly timeoutMs: number | undefined;
 }
 
 /** The facts of each triad that answers. Servers that no answer accounts for are named on standard error. */
-export async function lmstatFacts(
-  options: ServerListOptions,
-  { path, hasHolders, timeoutMs }: Request,
-): Promise<readonly LmstatFacts[]> {
+export async function lmstatFacts(options: ServerListOptions, request: Request): Promise<readonly LmstatFacts[]> {
+  const { path, timeoutMs } = request;
   const access = {
     ...(await resolveAccess(options, path === undefined)),
     ...(timeoutMs && { answerTimeoutMs: timeoutMs }),
@@ -55,7 +54,7 @@ export async function lmstatFacts(
   const answers = [...first, ...(await askWithoutTls(retried, options, access))];
   checkReleases(answers);
   for (const { server, error } of unexplained(answers)) printError(`${server.address}: ${describeFailure(error)}`);
-  return Promise.all(bestOfEachTriad(answers).map((best) => completed(best, access, hasHolders)));
+  return Promise.all(bestOfEachTriad(answers).map((best) => completed(best, access, request)));
 }
 
 /** The token is used only on this machine, so that nobody who blocks TLS gets to read the names of users. */
@@ -95,36 +94,26 @@ function bestOfEachTriad(answers: readonly StatusAnswer[]): readonly Answered[] 
   ];
 }
 
-/** Fetches what a status report omits: the vendor, the queues, and the grants beyond the first thousand. */
+/** Fetches what a status report omits: the vendor, the queues, and the rest of its lists. */
 async function completed(
   { server, report, isFull }: Answered,
   access: Access,
-  hasHolders: boolean,
+  { hasHolders, reservations }: Request,
 ): Promise<LmstatFacts> {
   await using connection = await connect(server, access);
   const token = isFull ? server.token : undefined;
   const [license] = splitLicenses(connection.welcome.license ?? '{}');
   const { vendor } = z.object({ vendor: z.string().default('lic') }).parse(JSON.parse(license.trim()));
-  if (!report.quorum || !hasHolders) return { report: { ...report, grants: [] }, vendor, queue: [] };
+  if (!report.quorum) return { report: { ...report, grants: [] }, vendor, queue: [] };
   try {
-    const grants = report.grantsCut ? await allGrants(connection, token) : report.grants;
-    const queue = report.pools.some(({ queued }) => queued > 0) ? await allWaiting(connection, token) : [];
-    return { report: { ...report, grants }, vendor, queue };
+    const pooled = await withPools(report, { connection, token }, reservations);
+    if (!hasHolders) return { report: { ...pooled, grants: [] }, vendor, queue: [] };
+    const whole = await withGrants(pooled, { connection, token });
+    const queue = whole.pools.some(({ queued }) => queued > 0) ? await allWaiting(connection, token) : [];
+    return { report: whole, vendor, queue };
   } catch (error) {
     throw unwrapped(error);
   }
-}
-
-async function allGrants(connection: ServerConnection, token: string | undefined): Promise<StatusReport['grants']> {
-  const grants: StatusReport['grants'] = [];
-  let after: string | undefined;
-  do {
-    const { result } = await connection.admin({ verb: 'grants', limit, ...(after && { after }) }, token);
-    const page = parseBySchema(grantPageSchema, result);
-    grants.push(...page.rows);
-    after = page.next;
-  } while (after !== undefined);
-  return grants;
 }
 
 async function allWaiting(connection: ServerConnection, token: string | undefined): Promise<QueuePage['rows']> {

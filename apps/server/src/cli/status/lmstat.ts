@@ -1,4 +1,5 @@
 import { type LmstatQuery, lmstatLines, lmstatVersionLines, selectFacts } from '@lic/flexnet/lmstat';
+import { queryLimits, type WantedReservations } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { print } from '../../output/print.ts';
 import type { ServerListOptions } from '../../remote/server-list.ts';
@@ -50,12 +51,22 @@ export async function showLmstat(
   const triads = await lmstatFacts(options, {
     path,
     hasHolders: query.usage !== undefined && options.userInfo !== false,
+    reservations: reservationsFor(query),
     timeoutMs: options.timeout && options.timeout * 1000,
   });
   const serving = triads.filter((facts) => selectFacts(facts, query) !== undefined);
   const shown = serving.length > 0 ? serving : triads.length > 0 ? triads : [undefined];
   for (const facts of shown) print(lmstatLines(facts, new Date(runtime.now()), productVersion, query).join('\n'));
   return serving.length > 0 && serving.every(({ report }) => report.quorum) ? 0 : 1;
+}
+
+/** Scrapers add up the lines of a feature's usage, so it lists every reservation. */
+function reservationsFor({ usage, feature }: LmstatQuery): WantedReservations {
+  const isAsked = (name: string): boolean => feature === undefined || name.toLowerCase() === feature.toLowerCase();
+  return {
+    count: usage === undefined ? 0 : queryLimits.reservationsMax,
+    isWanted: (pool) => isAsked(pool.feature) || (pool.suite ?? pool.tokens ?? []).some(({ name }) => isAsked(name)),
+  };
 }
 
 /** FlexNet's variable comes last, since it usually also names servers that are not lic's. */

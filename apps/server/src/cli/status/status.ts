@@ -1,18 +1,31 @@
 import { endText } from '@lic/core/internal';
 import { plural, pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
-import { controlReasonText, noticeText, stepLines } from '@lic/protocol/internal';
-import { describeForming, describePool, describeReservations, describeRollback } from '@lic/protocol/internal/api';
+import { controlReasonText, noticeText, queryLimits, stepLines } from '@lic/protocol/internal';
+import {
+  describeForming,
+  describePool,
+  describeReservations,
+  describeRollback,
+  reservationsDescribed,
+} from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
-import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
-import { hostedSeatsOf, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { askStatus, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
+import {
+  type Access,
+  hostedSeatsOf,
+  resolveAccess,
+  resolveServers,
+  type ServerListOptions,
+} from '../../remote/server-list.ts';
 import { printGrants } from './request-tables.ts';
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';
+import { wholeReport } from './whole-report.ts';
 
 /** A healthy standby may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
@@ -27,15 +40,17 @@ export async function status(
   if (options.all === true) return (await import('./site-status.ts')).siteStatus(options);
   if (options.lmstat === true) return (await import('./lmstat.ts')).showLmstat(options, { usage: 'all' });
   if (options.find !== undefined) return (await import('./find-requests.ts')).findRequests(options.find, options);
-  const answers = await askServers(options);
-  const report = bestReport(answers) ?? nothingReached(answers);
+  const access = await resolveAccess(options);
+  const answers = await askServers(options, access);
+  const reservations = options.json === true ? queryLimits.reservationsMax : reservationsDescribed;
+  const report = (await wholeReport(answers, access, reservations)) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report, (await hostedSeatsOf(options)) ? undefined : userSetting(report, answers));
   return report.quorum && lapseText(report) === undefined && doubleGrantOf(report) === undefined ? 0 : 1;
 }
 
-async function askServers(options: ServerListOptions): Promise<readonly StatusAnswer[]> {
-  const answers = await askStatus(await resolveServers(options), await resolveAccess(options));
+async function askServers(options: ServerListOptions, access: Access): Promise<readonly StatusAnswer[]> {
+  const answers = await askStatus(await resolveServers(options), access);
   const reports = answers.filter((answer) => 'report' in answer);
   if (reports.some(({ server }) => server.token !== undefined) && !reports.some(({ isFull }) => isFull))
     printError('secret not accepted; showing public information only');
@@ -107,6 +122,7 @@ export function showStatus(report: StatusReport, setting?: string): void {
       ['FEATURE', 'VERSION', 'SEATS', 'IN USE', ...kept.map((name) => name.toUpperCase()), 'FREE', 'WAITING', 'UNTIL'],
       report.pools.map((pool) => poolRow(pool, report, kept)),
     );
+    if (report.poolsCut === true) print(style('dim', cutText(report.pools.length, report.poolTotals?.pools)));
   }
   for (const pool of report.pools)
     for (const text of [
@@ -119,7 +135,12 @@ export function showStatus(report: StatusReport, setting?: string): void {
   if (report.grants.length === 0) return;
   print('');
   printGrants(report.grants);
-  if (report.grantsCut) print(style('dim', `… only the first ${report.grants.length} are shown; search with --find`));
+  if (report.grantsCut) print(style('dim', cutText(report.grants.length, report.grantCount)));
+}
+
+/** A list is cut only if its remaining pages could not be fetched. */
+function cutText(shown: number, total: number | undefined): string {
+  return `… only the first ${shown}${total === undefined ? '' : ` of ${total}`} are shown`;
 }
 
 /** Earlier failovers are listed for this long, ms. */
@@ -297,6 +318,7 @@ function hasExpired({ expiresAt, inGrace }: StatusReport['pools'][number], { lic
 
 /** Why the license grants nothing at all, or undefined. A pool with a count of 0 has been removed from the license. */
 function lapseText(report: StatusReport): string | undefined {
+  if ((report.poolTotals?.licensed ?? 0) > 0) return undefined;
   const left = report.pools.filter((pool) => pool.count !== 0 && !hasExpired(pool, report));
   if (report.pools.length === 0 || left.some(({ startsAt }) => startsAt === undefined)) return undefined;
   return left.length === 0 ? 'All features have expired' : 'The licensed period has not started';

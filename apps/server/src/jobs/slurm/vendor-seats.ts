@@ -1,7 +1,7 @@
 import type { ServerConnection } from '@lic/client';
 import { parseBySchema } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
-import { queryLimits } from '@lic/protocol/internal';
+import { queryLimits, withAllPools } from '@lic/protocol/internal';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import { connect, describeFailure, isTokenRefused, unwrapped } from '../../remote/requests.ts';
@@ -62,9 +62,9 @@ export class VendorSeats {
   async refresh(): Promise<void> {
     try {
       this.#pools = await this.#ask(async (connection) => {
-        const { quorum, pools } = await connection.status();
-        if (!quorum) throw new Error('the servers have no quorum');
-        return pools;
+        const report = await connection.status();
+        if (!report.quorum) throw new Error('the servers have no quorum');
+        return (await withAllPools(report, async (query) => (await connection.admin(query)).result)).pools;
       });
     } catch (error) {
       this.#pools = [];

@@ -1,0 +1,80 @@
+import type { ServerConnection } from '@lic/client';
+import { parseBySchema } from '@lic/core/internal';
+import type { StatusReport } from '@lic/protocol';
+import { queryLimits, statusReportSchema, type WantedReservations, withAllPools } from '@lic/protocol/internal';
+import * as z from 'zod';
+import { printError } from '../../output/print.ts';
+import { bestReport, connect, describeFailure, type StatusAnswer, unwrapped } from '../../remote/requests.ts';
+import type { Access } from '../../remote/server-list.ts';
+
+/** A page of the query `grants`, with only the fields that a report has. */
+const pageSchema = z.object({ rows: statusReportSchema.shape.grants, next: z.string().optional() });
+
+/** Where the pages come from. With a token, they show names. */
+interface PageSource {
+  readonly connection: Pick<ServerConnection, 'admin'>;
+  readonly token: string | undefined;
+}
+
+/**
+ * The best report, with all its pools and grants, and up to `reservations` of each pool. If a page can't be fetched,
+ * it says so on standard error, and the report keeps its flags. Undefined if no server has answered.
+ */
+export async function wholeReport(
+  answers: readonly StatusAnswer[],
+  access: Access,
+  reservations: number,
+): Promise<StatusReport | undefined> {
+  let report = bestReport(answers);
+  if (report === undefined || !isCut(report)) return report;
+  const { server, isFull } = sourceOf(report, answers);
+  try {
+    await using connection = await connect(server, access);
+    const source = { connection, token: isFull ? server.token : undefined };
+    report = await withPools(report, source, { count: reservations });
+    report = await withGrants(report, source);
+  } catch (error) {
+    printError(`The lists are incomplete: ${describeFailure(unwrapped(error, access))}`);
+  }
+  return report;
+}
+
+function isCut({ poolsCut, grantsCut, pools }: StatusReport): boolean {
+  return grantsCut || poolsCut === true || pools.some(({ reservationsCut }) => reservationsCut === true);
+}
+
+/** The leader is asked for the pages if it shows as much, because a standby answers from its own data, which may lag. */
+function sourceOf(report: StatusReport, answers: readonly StatusAnswer[]): Extract<StatusAnswer, { report: unknown }> {
+  const given = answers.filter((answer) => 'report' in answer);
+  const best = given.find((answer) => answer.report === report)!;
+  return given.find(({ from, isFull }) => from?.rank === report.inControl && isFull === best.isFull) ?? best;
+}
+
+/** The report with all its pools. */
+export function withPools(
+  report: StatusReport,
+  { connection, token }: PageSource,
+  reservations: WantedReservations,
+): Promise<StatusReport> {
+  return withAllPools(report, async (query) => (await connection.admin(query, token)).result, reservations);
+}
+
+/** The report with all its grants. */
+export async function withGrants(report: StatusReport, { connection, token }: PageSource): Promise<StatusReport> {
+  if (!report.grantsCut) return report;
+  // Pages don't say through which server a client comes.
+  const relays = new Map(report.grants.map(({ id, relayedBy }) => [id, relayedBy]));
+  const grants: StatusReport['grants'] = [];
+  let after: string | undefined;
+  do {
+    const query = { verb: 'grants', limit: queryLimits.rowsMax, ...(after && { after }) } as const;
+    const page = parseBySchema(pageSchema, (await connection.admin(query, token)).result);
+    for (const grant of page.rows) {
+      const relayedBy = relays.get(grant.id);
+      grants.push(relayedBy === undefined ? grant : { ...grant, relayedBy });
+    }
+    after = page.next;
+  } while (after !== undefined);
+  const { grantCount: _, ...rest } = report;
+  return { ...rest, grants, grantsCut: false };
+}
