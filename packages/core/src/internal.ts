@@ -138,7 +138,14 @@ export { isOneServerAtMost, serverChanges } from './license/servers/server-chang
 export { needsSharedLog } from './license/servers/server-count.ts';
 export { signLicenseWith } from './license/sign-license.ts';
 export { withFirstUse } from './license/standalone.ts';
-export { paidCount, poolKey, stepAt, stepCount, timelineFrom } from './license/timeline/seat-timelines.ts';
+export {
+  paidCount,
+  poolKey,
+  readSeatTimelines,
+  stepAt,
+  stepCount,
+  timelineFrom,
+} from './license/timeline/seat-timelines.ts';
 export { seatsServing } from './license/timeline/supplies.ts';
 export { timelineLossesInSteps } from './license/timeline/timeline-losses.ts';
 export { firstDayText } from './license/timeline/timeline-text.ts';

@@ -70,8 +70,8 @@ const noBorrowingText = 'the license does not allow borrowing.';
  */
 export class LicenseBounds {
   readonly #pools: ReadonlyMap<string, readonly Licensed[]>;
-  /** Names of the licensed features. */
-  readonly names: readonly string[];
+  readonly #features: readonly LicenseFeature[];
+  #names: readonly string[] | undefined;
   readonly #covering: ReadonlyMap<string, readonly Covering[]>;
   readonly #packages: ReadonlySet<string>;
   readonly #settings = new Map<string, PolicyRule>();
@@ -81,10 +81,16 @@ export class LicenseBounds {
     const supplied = unpackFeatures(features);
     this.#pools = poolsOf(supplied);
     this.#covering = coveringOf(supplied);
-    this.names = [...featureNames(features)];
+    this.#features = features;
     this.#packages = new Set(supplied.flatMap(({ fromPackage }) => fromPackage ?? []));
     this.#maxDefaults = new MaxDefaults(policy);
     for (const rule of policy.rules) if (isSetting(rule)) this.#settings.set(`${rule.kind} ${rule.feature}`, rule);
+  }
+
+  /** Names of the licensed features. */
+  get names(): readonly string[] {
+    this.#names ??= [...featureNames(this.#features)];
+    return this.#names;
   }
 
   /** Why no product can check out a feature of this name; undefined if one can. */

@@ -1,3 +1,4 @@
+import { allSteps } from '../../steps/all-steps.ts';
 import { isCancellationMark } from '../cancellation-mark.ts';
 import { parseVersion } from '../feature-versions.ts';
 import type { License, LicenseFeature } from '../license.ts';
@@ -40,26 +41,41 @@ export function seatTimelines(
   licenses: readonly Pick<License, 'id' | 'supersedes' | 'features'>[],
   fromMs: number,
 ): SeatTimeline[] {
+  return allSteps(readSeatTimelines(licenses, fromMs));
+}
+
+const entriesPerStep = 256;
+
+/** The same as {@link seatTimelines}, in steps between which other work can run. */
+export function* readSeatTimelines(
+  licenses: readonly Pick<License, 'id' | 'supersedes' | 'features'>[],
+  fromMs: number,
+): Generator<void, SeatTimeline[]> {
   const pools = new Map<string, [SuppliedFeature, ...SuppliedFeature[]]>();
+  let seen = 0;
   for (const entry of licensesInForce(licenses).flatMap(({ features }) => unpackFeatures(features))) {
+    if (++seen % entriesPerStep === 0) yield;
     if (isCancellationMark(entry.name, entry.version)) continue;
     const key = poolKey(entry.name, entry.version);
     const entries = pools.get(key);
     if (entries === undefined) pools.set(key, [entry]);
     else entries.push(entry);
   }
-  return [...pools.values()].map((entries) => {
+  const timelines: SeatTimeline[] = [];
+  for (const entries of pools.values()) {
+    if (++seen % entriesPerStep === 0) yield;
     // Entries that add up differ only in counts and dates.
     const [{ name, version, metered, suite, tokens }] = entries;
-    return {
+    timelines.push({
       feature: name,
       version,
       ...(metered && { metered }),
       ...(suite && { suite }),
       ...(tokens && { tokens }),
       steps: stepsOf(entries, fromMs),
-    };
-  });
+    });
+  }
+  return timelines;
 }
 
 /** One key for all spellings of a feature's version, such as `12` and `12.0`. */

@@ -46,9 +46,13 @@ export function servedFeatures(facts: LmstatFacts): readonly LmstatFacts[] {
   const { pools, grants } = facts.report;
   const own = new Set(pools.map(({ feature }) => feature));
   const grantsOf = new Map(groupBy(grants, ({ feature }) => feature));
-  return [...new Set(pools.flatMap(servedBy))]
-    .filter((name) => !own.has(name))
-    .map((name) => servedFeature(name, facts, grantsOf.get(name) ?? []));
+  const serving = pools.flatMap((pool) => [...new Set(servedBy(pool))].map((name) => ({ name, pool })));
+  return [...groupBy(serving, ({ name }) => name)]
+    .filter(([name]) => !own.has(name))
+    .map(([name, some]) => {
+      const report = { ...facts.report, pools: some.map(({ pool }) => pool) };
+      return servedFeature(name, { ...facts, report }, grantsOf.get(name) ?? []);
+    });
 }
 
 function servedFeature(name: string, facts: LmstatFacts, grants: Readonly<StatusReport['grants']>): LmstatFacts {

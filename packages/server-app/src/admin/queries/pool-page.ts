@@ -2,6 +2,7 @@ import type { Ledger, PoolView } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import { queryLimits } from '@lic/protocol/internal';
 import type { PoolPage } from '@lic/protocol/internal/api';
+import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
 import {
   licenseTimeOf,
   listedPools,
@@ -25,6 +26,7 @@ export function* poolPage({ ledger, clock }: PoolPageParts, query: Query<'pools'
     limit = queryLimits.rowsDefault,
     reservations = queryLimits.reservationsDefault,
   } = query;
+  yield* LicenseTimelines.read(ledger.license());
   const { licenseHash } = ledger.summary();
   const license = ledger.license();
   const timeMs = licenseTimeOf(ledger, clock);

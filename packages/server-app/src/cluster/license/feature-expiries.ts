@@ -1,5 +1,5 @@
 import { describeTimeline, type SeatTimeline } from '@lic/core';
-import { endText, paidCount, stepAt, stepCount, timelineFrom } from '@lic/core/internal';
+import { allSteps, endText, paidCount, stepAt, stepCount, timelineFrom } from '@lic/core/internal';
 import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, type NoticeCode, type NoticeSeverity, notice } from '@lic/protocol';
 import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-timelines.ts';
@@ -15,6 +15,7 @@ const stageOffsetsMs = [-noticeMs, -7 * dayMs, -shortNoticeMs, -dayMs, 0, notice
 const namedMax = 10;
 /** Steps of a timeline that a notice names. */
 const stepsMax = 4;
+const poolsPerStep = 64;
 
 const stages = {
   month: ['FEATURE_ENDING', 'warning', 'These features expire within 30 days'],
@@ -48,10 +49,19 @@ interface Finding {
  * one notice for each stage. `timeMs`: license time.
  */
 export function featureExpiryNotices(license: LicensedFeatures | null, timeMs: number): readonly Notice[] {
-  const timelines = LicenseTimelines.of(license);
+  return allSteps(findExpiryNotices(license, timeMs));
+}
+
+/** The same as {@link featureExpiryNotices}, in steps between which other work can run. */
+export function* findExpiryNotices(
+  license: LicensedFeatures | null,
+  timeMs: number,
+): Generator<void, readonly Notice[]> {
+  const timelines = yield* LicenseTimelines.read(license);
   const last = known.get(timelines);
   if (last !== undefined && last.fromMs <= timeMs && timeMs < last.untilMs) return last.notices;
-  const notices = noticesAt(timelines, timeMs);
+  const notices = yield* noticesAt(timelines, timeMs);
+  yield;
   known.set(timelines, { notices, fromMs: timeMs, untilMs: nextStageMs(timelines, timeMs) });
   return notices;
 }
@@ -69,12 +79,15 @@ function nextStageMs({ all }: LicenseTimelines, timeMs: number): number {
   return nextMs;
 }
 
-function noticesAt(timelines: LicenseTimelines, timeMs: number): readonly Notice[] {
+function* noticesAt(timelines: LicenseTimelines, timeMs: number): Generator<void, readonly Notice[]> {
   const usable = timelines.all.filter((pool) => isUsable(pool, timeMs));
-  const findings = [
-    ...usable.flatMap((pool) => findAhead(timelines, pool, timeMs) ?? []),
-    ...findUnusable(timelines, usable, timeMs),
-  ].sort((a, b) => a.atMs - b.atMs);
+  const ahead: Finding[] = [];
+  for (const [at, pool] of usable.entries()) {
+    if (at % poolsPerStep === 0) yield;
+    const finding = findAhead(timelines, pool, timeMs);
+    if (finding !== undefined) ahead.push(finding);
+  }
+  const findings = [...ahead, ...findUnusable(timelines, usable, timeMs)].sort((a, b) => a.atMs - b.atMs);
   return [...new Set(findings.map(({ stage }) => stage))].map((stage) =>
     noticeFor(
       stage,

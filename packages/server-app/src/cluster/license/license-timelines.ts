@@ -1,5 +1,13 @@
-import { featureEndMs, featureStartMs, type License, type SeatTimeline, seatTimelines } from '@lic/core';
-import { paidCount, seatsServing, stepAt, stepCount, unpackFeatures } from '@lic/core/internal';
+import { featureEndMs, featureStartMs, type License, type SeatTimeline } from '@lic/core';
+import {
+  allSteps,
+  paidCount,
+  readSeatTimelines,
+  seatsServing,
+  stepAt,
+  stepCount,
+  unpackFeatures,
+} from '@lic/core/internal';
 
 /** The combined licenses of the ledger. */
 export type LicensedFeatures = Pick<License, 'features'>;
@@ -11,7 +19,7 @@ const momentsKeptMax = 64;
 export class LicenseTimelines {
   /** Every report needs them, and a license may have many thousand features. */
   static readonly #known = new WeakMap<LicensedFeatures, LicenseTimelines>();
-  static readonly #none = new LicenseTimelines({ features: [] });
+  static readonly #none = new LicenseTimelines({ features: [] }, [], new Set());
 
   readonly all: readonly SeatTimeline[];
   readonly #license: LicensedFeatures;
@@ -21,27 +29,36 @@ export class LicenseTimelines {
   readonly #serving: ReturnType<typeof seatsServing>;
   readonly #moments = new Map<number, ReturnType<typeof countsAt>>();
   readonly #periods = new Map<number, number>();
+  /** The dates of the entries that count for {@link periodMs}, parsed at its first call. */
+  #terms: readonly { readonly startMs: number; readonly endMs: number }[] | undefined;
   /** No seats begin after this time. */
   readonly #lastStartMs: number;
 
   static of(license: LicensedFeatures | null): LicenseTimelines {
+    return (license && LicenseTimelines.#known.get(license)) ?? allSteps(LicenseTimelines.read(license));
+  }
+
+  /** The same as {@link of}, in steps. After that, `of` takes no time. */
+  static *read(license: LicensedFeatures | null): Generator<void, LicenseTimelines> {
     if (license === null) return LicenseTimelines.#none;
-    const timelines = LicenseTimelines.#known.get(license) ?? new LicenseTimelines(license);
+    const known = LicenseTimelines.#known.get(license);
+    if (known !== undefined) return known;
+    const all = yield* readSeatTimelines([{ id: '', features: license.features }], 0);
+    const sharing = sharingPools(all);
+    yield;
+    const timelines = new LicenseTimelines(license, all, sharing);
     LicenseTimelines.#known.set(license, timelines);
+    yield;
     return timelines;
   }
 
-  private constructor(license: LicensedFeatures) {
+  private constructor(license: LicensedFeatures, all: readonly SeatTimeline[], sharing: ReadonlySet<SeatTimeline>) {
     this.#license = license;
-    this.all = seatTimelines([{ id: '', features: license.features }], 0);
+    this.all = all;
     this.#lastStartMs = license.features.reduce((last, one) => Math.max(last, featureStartMs(one)), 0);
-    this.#byPool = new Map(this.all.map((one) => [`${one.feature} ${one.version}`, one]));
-    const suppliers = new Map<string, number>();
-    const namesOf = (pool: SeatTimeline) => [pool.feature, ...servedBy(pool).map(({ name }) => name)];
-    for (const pool of this.all)
-      for (const name of new Set(namesOf(pool))) suppliers.set(name, (suppliers.get(name) ?? 0) + 1);
-    this.#sharing = new Set(this.all.filter((pool) => namesOf(pool).some((name) => suppliers.get(name) !== 1)));
-    this.#serving = seatsServing([...this.#sharing]);
+    this.#byPool = new Map(all.map((one) => [`${one.feature} ${one.version}`, one]));
+    this.#sharing = sharing;
+    this.#serving = seatsServing([...sharing]);
   }
 
   /** Undefined for a pool that is no longer licensed. The ledger spells a version as its first entry does, too. */
@@ -95,10 +112,12 @@ export class LicenseTimelines {
   periodMs(endMs: number): number {
     const known = this.#periods.get(endMs);
     if (known !== undefined) return known;
-    const starts = this.#license.features
-      .filter((one) => one.metered !== 'once' && featureEndMs(one) <= endMs)
-      .map(featureStartMs);
-    const periodMs = starts.length === 0 ? Infinity : endMs - starts.reduce((a, b) => Math.min(a, b));
+    this.#terms ??= this.#license.features
+      .filter(({ metered }) => metered !== 'once')
+      .map((one) => ({ startMs: featureStartMs(one), endMs: featureEndMs(one) }));
+    let startMs = Infinity;
+    for (const term of this.#terms) if (term.endMs <= endMs) startMs = Math.min(startMs, term.startMs);
+    const periodMs = startMs === Infinity ? Infinity : endMs - startMs;
     this.#periods.set(endMs, periodMs);
     return periodMs;
   }
@@ -112,6 +131,14 @@ export class LicenseTimelines {
     if (!this.#sharing.has(pool)) return [countOf(pool)];
     return servedBy(pool).map(({ name, version }) => this.#serving(name, version, countOf));
   }
+}
+
+function sharingPools(all: readonly SeatTimeline[]): ReadonlySet<SeatTimeline> {
+  const suppliers = new Map<string, number>();
+  const namesOf = (pool: SeatTimeline) => [pool.feature, ...servedBy(pool).map(({ name }) => name)];
+  for (const pool of all)
+    for (const name of new Set(namesOf(pool))) suppliers.set(name, (suppliers.get(name) ?? 0) + 1);
+  return new Set(all.filter((pool) => namesOf(pool).some((name) => suppliers.get(name) !== 1)));
 }
 
 /** The ways to count a pool's seats at a moment. */

@@ -57,8 +57,8 @@ export async function readServer({
   const report = status.isServing ? await reports.brief() : undefined;
   const notices = report === undefined ? [] : report.noticeDetails.filter((one) => !one.acknowledged);
   const pools = await inSlices(runtime, collect(ledger.walkPools()));
+  const timelines = await inSlices(runtime, LicenseTimelines.read(ledger.license()));
   const summary = ledger.summary();
-  const timelines = LicenseTimelines.of(ledger.license());
   const nowMs = Math.max(summary.licenseTimeMs, clock.stampMs());
   return {
     name: roster.nameOf(self),

@@ -5,6 +5,7 @@ import { type Notice, notice } from '@lic/protocol';
 
 /** The reasons that the notice gives, and the lines that it names for each. */
 const namedMax = 3;
+const rulesPerStep = 512;
 
 /** The notices of a policy under a license, and the license times between which they stay the same. */
 interface KnownNotices {
@@ -21,22 +22,28 @@ const known = new WeakMap<PolicyDocument, KnownNotices>();
  * One notice for all stale rules of the policy. It follows from the ledger alone, so it does not matter how the
  * licenses have changed. `timeMs`: license time.
  */
-export function staleRuleNotices(ledger: Pick<Ledger, 'license' | 'policy'>, timeMs: number): readonly Notice[] {
+export function* staleRuleNotices(
+  ledger: Pick<Ledger, 'license' | 'policy'>,
+  timeMs: number,
+): Generator<void, readonly Notice[]> {
   const license = ledger.license();
   const document = ledger.policy()?.document;
   if (license === null || document === undefined) return [];
   const last = known.get(document);
   if (last?.license === license && last.fromMs <= timeMs && timeMs < last.untilMs) return last.notices;
-  const notices = noticesOf(document, new StaleRules(license.features, timeMs));
-  const untilMs = Math.min(...license.features.map(featureGraceEndMs).filter((endMs) => endMs > timeMs));
+  const notices = yield* noticesOf(document, new StaleRules(license.features, timeMs));
+  const untilMs = license.features
+    .map(featureGraceEndMs)
+    .reduce((next, endMs) => (endMs > timeMs ? Math.min(next, endMs) : next), Infinity);
   known.set(document, { license, notices, fromMs: timeMs, untilMs });
   return notices;
 }
 
-function noticesOf({ rules }: PolicyDocument, stale: StaleRules): readonly Notice[] {
+function* noticesOf({ rules }: PolicyDocument, stale: StaleRules): Generator<void, readonly Notice[]> {
   const linesByReason = new Map<string, Set<number>>();
   let count = 0;
-  for (const rule of rules) {
+  for (const [at, rule] of rules.entries()) {
+    if (at % rulesPerStep === 0) yield;
     const reason = stale.reasonOf(rule);
     if (reason === undefined) continue;
     linesByReason.set(reason, (linesByReason.get(reason) ?? new Set<number>()).add(rule.line));

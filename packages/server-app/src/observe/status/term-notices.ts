@@ -1,7 +1,6 @@
 import type { Ledger } from '@lic/core';
 import type { Notice } from '@lic/protocol';
-import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
-import { LicenseTimelines } from '../../cluster/license/license-timelines.ts';
+import { findExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import { reservationNotices } from './reservation-notices.ts';
 import { staleRuleNotices } from './stale-rule-notices.ts';
@@ -17,13 +16,10 @@ export function* noticesOfTerms(
   { ledger, adviceFor }: TermNoticesParts,
   timeMs: number,
 ): Generator<void, readonly Notice[]> {
-  LicenseTimelines.of(ledger.license());
-  yield;
-  const ofLicenses = [...featureExpiryNotices(ledger.license(), timeMs), ...supersededNotices(ledger)];
+  const ofLicenses = [...(yield* findExpiryNotices(ledger.license(), timeMs)), ...supersededNotices(ledger)];
   yield;
   const overReserved = reservationNotices(ledger);
   yield;
-  const stale = staleRuleNotices(ledger, timeMs);
-  yield;
+  const stale = yield* staleRuleNotices(ledger, timeMs);
   return [...ofLicenses.map((one) => ({ ...one, advice: adviceFor?.(one) ?? one.advice })), ...overReserved, ...stale];
 }

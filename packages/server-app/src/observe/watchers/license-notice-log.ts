@@ -1,6 +1,7 @@
+import { inSlices } from '@lic/overload';
 import { noticeLine } from '@lic/protocol/internal';
 import { PeriodicTask } from '@lic/runtime/internal/async';
-import { featureExpiryNotices } from '../../cluster/license/feature-expiries.ts';
+import { findExpiryNotices } from '../../cluster/license/feature-expiries.ts';
 import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 
@@ -39,10 +40,10 @@ export class LicenseNoticeLog extends PeriodicTask {
   }
 
   async #log(): Promise<void> {
-    const { options, logger, ledger, clock, license } = this.#parts;
+    const { options, runtime, logger, ledger, clock, license } = this.#parts;
     const notices = [
       ...(await license.notices()),
-      ...featureExpiryNotices(ledger.license(), clock.stampMs()),
+      ...(await inSlices(runtime, findExpiryNotices(ledger.license(), clock.stampMs()))),
       ...supersededNotices(ledger),
     ];
     for (const one of notices.filter(({ id }) => !this.#logged.includes(id)))
