@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { createClient } from '@lic/client';
 import { askHttp } from '@lic/support/http-client';
+import { slowProfileSetting } from '@lic/support/patient-profile';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
@@ -68,8 +69,8 @@ it.each(cases)(
     const features = Array.from({ length: 2_000 }, (_, n) => ({ name: `feature-${n}`, version: '1', count: 10 }));
     const env = { NODE_OPTIONS: '--max-old-space-size=256' };
     // Sending the largest floods takes a whole CPU, which servers on a small machine then lack.
-    const profile = kinds.every(({ connections }) => connections === undefined) ? 'lan' : 'wan';
-    await using triad = await TriadUnderTest.start(features, ['failback=sticky', `profile=${profile}`], undefined, env);
+    const profile = kinds.every(({ connections }) => connections === undefined) ? 'profile=lan' : slowProfileSetting;
+    await using triad = await TriadUnderTest.start(features, ['failback=sticky', profile], undefined, env);
     const options = { servers: triad.addresses('tcp'), vendorKey: triad.vendorKey, transports: [tcp()] };
     await using client = createClient({ ...options, identity: { user: 'ann', host: 'desk' } });
     for (let at = 0; at < features.length; at += 50)

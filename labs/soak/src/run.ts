@@ -50,7 +50,7 @@ export function runSoak({ seed, forMs, clients, write }: SoakParts): Promise<voi
     writes: 'tallies',
     diskBytes: diskBytes.atFirst + Math.ceil(forMs / hourMs) * diskBytes.perHour,
     // Long timeouts, so that load on the shared machine is not mistaken for a lost server.
-    settings: { snapshotEntries, profile: 'wan' },
+    settings: { snapshotEntries, profile: { round: '400ms', electionTimeoutMin: '1s', electionTimeoutMax: '4s' } },
     programs: async (directory) => {
       const [command, ...program] = licCommand;
       const node = watchedBy(directory);

@@ -177,7 +177,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       profile: timingSchema.prefault('lan').meta({
         type: 'text or object',
         description:
-          'Timing of the consensus engine. `lan` has a heartbeat round every 100 ms and an election timeout of 500–1000 ms. `wan` has 400 ms and 1–4 s. An unresponsive leader is replaced after the minimum timeout. ' +
+          'Timing of the consensus engine. Both profiles have a heartbeat every 100 ms. The election timeout is 500–1000 ms with `lan`, and 500–4000 ms with `wan`, which also waits longer for probes and failback. An unresponsive leader is replaced after the minimum timeout. ' +
           'For custom timing, specify `{round, electionTimeoutMin, electionTimeoutMax}`, where 2 × round ≤ min < max.',
       }),
       // These five keys have no default in the schema, because a file without one must not reset the log's value.
@@ -226,9 +226,9 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
           'Whether leadership returns to the highest-ranked server once it is healthy (`auto`), or stays where it is (`sticky`).',
         ),
       failbackAfter: durationSchema(timerMsMax).optional().meta({
-        default: '100 rounds',
+        default: 'by `profile`',
         description:
-          'How long a higher-ranked server must be healthy before leadership returns to it. The default is 100 heartbeat rounds, which is `10s` with the `lan` profile.',
+          'How long a higher-ranked server must be healthy before leadership returns to it. The default is `10s` with `lan` and `60s` with `wan`. With custom timing it is 100 rounds, or 150 if a round is longer than 100 ms.',
       }),
       holdUpgrade: z
         .boolean()

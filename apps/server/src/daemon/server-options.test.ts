@@ -54,6 +54,17 @@ it.each<[string, object]>([
   ['adminToken: expected text', { adminToken: '' }],
   ['logger: expected an object with the methods', { logger: console }],
   ['timing.electionTimeoutMinMs: expected a number', { timing: { roundMs: 100 } }],
+  [
+    'timing: expected 2 × heartbeat.intervalMs',
+    {
+      timing: {
+        roundMs: 400,
+        electionTimeoutMinMs: 1_000,
+        electionTimeoutMaxMs: 4_000,
+        heartbeat: { intervalMs: 400, timeoutMs: 500 },
+      },
+    },
+  ],
   ['settings.leaseMs: expected a number', { settings: { leaseMs: 0 } }],
 ])('says %s', (text, changes) => {
   expect(() => create(changes)).toThrow(invalid(text));

@@ -86,7 +86,7 @@ export interface TriadPeersOptions {
   /** The peers that may have links. This server may be among them. */
   readonly endpoints: readonly PeerEndpoint[];
   /**
-   * The length of a peer round (`ConsensusTiming.roundMs`); default 100. The probe timeout and the loss jitter scale
+   * The unit of the server's waits (`ConsensusTiming.roundMs`); default 100. The probe timeout and the loss jitter scale
    * with it.
    */
   readonly roundMs?: number;

@@ -113,7 +113,11 @@ describe('long round trips with the profile wan', () => {
     return { codes: new Set(notices.map(({ code }) => code)), advice: notices.map(({ advice }) => advice).join() };
   };
 
-  it.each([400, 700])('are blamed on the CPU if the servers run only once in %i ms', async (stallMs) => {
+  it.each([
+    [400, ['SERVER_PAUSING']],
+    // Such pauses exceed the election timeout.
+    [700, ['SERVER_PAUSING', 'FREQUENT_ELECTIONS']],
+  ])('are blamed on the CPU if the servers run only once in %i ms', async (stallMs, codes) => {
     const cluster = await triad({ timing: timingProfiles.wan });
     const random = cluster.world.random.fork('scheduler');
     for (const { runtime } of cluster.servers) {
@@ -128,7 +132,7 @@ describe('long round trips with the profile wan', () => {
       stall();
     }
     await cluster.run(90_000);
-    expect((await codesAndAdvice(cluster)).codes).toEqual(new Set(['SERVER_PAUSING']));
+    expect((await codesAndAdvice(cluster)).codes).toEqual(new Set(codes));
   });
 
   it('are blamed on a slow network, without advice to set that profile', async () => {
