@@ -36,6 +36,9 @@ catalogs:
     pino:
       specifier: 10.4.0
       version: 10.4.0
+    playwright-core:
+      specifier: 1.64.1
+      version: 1.64.1
     postgres:
       specifier: 4.4.0
       version: 4.4.0
@@ -413,6 +416,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.64.1
     devDependencies:
       pnpm:
         specifier: 10.34.9
@@ -548,7 +554,7 @@ importers:
         specifier: 9.16.1
         version: 9.16.1
       playwright-core:
-        specifier: 1.64.1
+        specifier: 'catalog:'
         version: 1.64.1
       pnpm:
         specifier: 10.34.9
@@ -669,6 +675,9 @@ importers:
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
+      playwright-core:
+        specifier: 'catalog:'
+        version: 1.64.1
       yaml:
         specifier: 'catalog:'
         version: 2.9.1

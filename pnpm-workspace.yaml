@@ -48,6 +48,7 @@ catalog:
   hono: 4.13.28
   node-forge: 1.4.3
   pino: 10.4.0
+  playwright-core: 1.64.1
   postgres: 4.4.0
   ws: 8.23.0
   yaml: 2.9.1

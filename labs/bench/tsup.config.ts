@@ -5,6 +5,7 @@ export default labPreset({
   ledger: 'src/ledger/main.ts',
   queues: 'src/queues/main.ts',
   'collect-on-signal': 'src/scale/collect-on-signal.ts',
+  'stop-watch': 'src/large-site/stop-watch.ts',
   'regions-process': 'src/failover/regions-process.ts',
   'fleet-process': 'src/peak-load/fleet-process.ts',
   'flood-process': 'src/flood/flood-process.ts',

@@ -34,7 +34,10 @@ const fromSources: NonNullable<Options['plugins']>[number] = {
  * exported only as sources, so they are bundled.
  */
 export const labPreset = (entry: Record<string, string>): Options => ({
-  ...preset({ entry, noExternal: [/^@lic\/(simulator|bench|fault-lab)\b/, /^@lic\/.+\/internal\/testing$/] }),
+  ...preset({
+    entry,
+    noExternal: [/^@lic\/(simulator|bench|fault-lab|server\/src)\b/, /^@lic\/.+\/internal\/testing$/],
+  }),
   external: [/^node:/, /^@lic\//, 'esbuild'],
   plugins: [fromSources],
 });

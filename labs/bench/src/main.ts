@@ -37,7 +37,8 @@ async function main(): Promise<void> {
   const loads = clients === undefined ? undefined : parseLoads(clients);
   const hosting = { ...plans[plan].hosting, ...options.hosting };
   const fleet = { ...plans[plan].fleet, ...options.fleet };
-  const sizes = { ...plans[plan], hosting, fleet, ...(loads && { peakLoads: loads, coldStarts: loads }) };
+  const largeSite = { ...plans[plan].largeSite, ...options.largeSite };
+  const sizes = { ...plans[plan], hosting, fleet, largeSite, ...(loads && { peakLoads: loads, coldStarts: loads }) };
   const reports = new Map<string, Report>();
   for (const [part, measure] of choose(parts, only)) {
     const report = new Report(console.log);

@@ -15,6 +15,8 @@ export const benchOptions = {
   customers: { type: 'string' },
   awake: { type: 'string' },
   lease: { type: 'string' },
+  items: { type: 'string' },
+  sites: { type: 'string' },
   'write-docs': { type: 'boolean' },
   render: { type: 'boolean' },
 } as const;
@@ -56,6 +58,10 @@ export function parseOptions(args: readonly string[]) {
     clients: values.clients,
     clientBuild: values['client-build'],
     fleet: values.language === undefined ? {} : { language: languageOf(values.language) },
+    largeSite: {
+      ...(values.items !== undefined && { items: new RegExp(values.items) }),
+      ...(values.sites !== undefined && { keptIn: values.sites }),
+    },
     hosting: {
       ...(values.customers !== undefined && { customers: countOf('customers', values.customers) }),
       ...(values.awake !== undefined && { awake: countOf('awake', values.awake) }),

@@ -23,6 +23,7 @@ import { measureHostingFailover } from './hosting/failover.ts';
 import { measureHosting } from './hosting/hosted-seats.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
+import { measureLargeSite } from './large-site/large-site.ts';
 import { measureLedgerCosts } from './ledger/report.ts';
 import { measureActivations } from './office/activations.ts';
 import { measureOffice } from './office/office-costs.ts';
@@ -130,6 +131,7 @@ export const parts: Readonly<Record<string, Part>> = {
   service: ({ service }, report) => measureService(service, report),
   ledger: ({ ledger }, report) => measureLedgerCosts(ledger, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
+  'large-site': ({ largeSite }, report) => measureLargeSite(largeSite, report),
   office: ({ office }, report) => measureOffice(office, report),
   activations: ({ office }, report) => measureActivations(office, report),
   hosting: ({ hosting }, report) => measureHosting(hosting, report),

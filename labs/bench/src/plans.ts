@@ -2,6 +2,8 @@ import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
 import type { FailoverPlan } from './failover/failovers.ts';
 import type { HostingPlan } from './hosting/hosted-seats.ts';
+import type { LargeSitePlan } from './large-site/large-site.ts';
+import { largeSite, tenthOf } from './large-site/site-size.ts';
 import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import type { FleetPlan } from './peak-load/failover.ts';
@@ -41,6 +43,7 @@ export interface Plan {
   readonly service: ServicePlan;
   readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
+  readonly largeSite: LargeSitePlan;
   readonly office: OfficePlan;
   readonly hosting: HostingPlan;
 }
@@ -77,6 +80,7 @@ const full: Plan = {
   service: { grants: 10_000, rounds: 5 },
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
+  largeSite: { large: largeSite, small: tenthOf(largeSite), itemSeconds: 60, summarySeconds: 600 },
   office: { customers: 50_000, rounds: 5 },
   // Each holder sends one heartbeat in 75 s.
   hosting: { customers: 10_000, awake: 2_000, restMs: 75_000, rounds: 7, checkouts: 100, wakeUps: 9 },
@@ -102,6 +106,7 @@ const quick: Plan = {
   service: { grants: 1_000, rounds: 3 },
   ledger: { grants: [1_000, 100_000], rounds: 3 },
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
+  largeSite: { ...full.largeSite, itemSeconds: 20, summarySeconds: 120 },
   office: { customers: 5_000, rounds: 3 },
   hosting: { ...full.hosting, customers: 1_000, awake: 200 },
 };
@@ -145,6 +150,7 @@ const tiny: Plan = {
   service: { grants: 20, rounds: 1 },
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
+  largeSite: { ...quick.largeSite, large: { ...tenthOf(tenthOf(largeSite)), days: 70 }, small: undefined },
   office: { customers: 100, rounds: 1 },
   hosting: { customers: 20, awake: 4, restMs: 100, rounds: 1, checkouts: 5, wakeUps: 3 },
 };

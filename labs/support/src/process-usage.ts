@@ -10,6 +10,19 @@ export function childrenCpuMs(): number {
   return userAndSystemMs(process.pid, 13);
 }
 
+/** The CPU time of all that a process has started, whether it has ended or not, ms. */
+export function descendantsCpuMs(pid: number): number {
+  const ofRunning = (child: number): number => {
+    try {
+      return cpuMs(child) + descendantsCpuMs(child);
+    } catch {
+      // It has just ended, so its parent counts it.
+      return 0;
+    }
+  };
+  return childrenOf(pid).reduce((sum, child) => sum + ofRunning(child), 0) + userAndSystemMs(pid, 13);
+}
+
 function userAndSystemMs(pid: number, field: number): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   return 10 * (Number(fields[field]) + Number(fields[field + 1]));

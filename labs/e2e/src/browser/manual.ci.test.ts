@@ -4,9 +4,9 @@ import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { exitCodeOf, fromChild } from '@lic/support/children';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { launchChromium, needsChromium } from './chromium.ts';
 
 const site = new URL('../../../../tooling/docs-site/dist/site/', import.meta.url);
 const needs = existsSync(site) ? needsChromium : ' (needs npm run docs)';

@@ -1,10 +1,10 @@
 import type { Client } from '@lic/client';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { connectLocally, TcpProxy } from '@lic/support/tcp-proxy';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { launchChromium, needsChromium } from './chromium.ts';
 import { serveExamplePage } from './example-page.ts';
 import { launchFirefox, needsFirefox } from './firefox.ts';
 

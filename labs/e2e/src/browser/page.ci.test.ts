@@ -1,11 +1,11 @@
 import type { Client, Grant } from '@lic/client';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { freeBasePort } from '@lic/support/free-ports';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep, until } from '@lic/support/waiting';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openInBackground } from './background-page.ts';
-import { launchChromium, needsChromium } from './chromium.ts';
 import { type ServedPage, serveExamplePage } from './example-page.ts';
 
 // The objects that the example page exposes for the browser's console.

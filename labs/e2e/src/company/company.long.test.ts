@@ -1,10 +1,10 @@
 import { type Grant, isDenialError } from '@lic/client';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { freeBasePort } from '@lic/support/free-ports';
 import { slowProfile } from '@lic/support/patient-profile';
 import { type Slapd, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab } from '../console/console-tab.ts';
 import { TestProvider } from '../sign-in/test-provider.ts';
 import { needsSlurm } from '../slurm/slurm-cluster.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
+import { needsChromium } from '@lic/support/chromium';
 import { serverNames } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cutTexts, faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
-import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
 

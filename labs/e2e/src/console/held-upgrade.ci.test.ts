@@ -1,6 +1,6 @@
 import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { needsChromium } from '@lic/support/chromium';
 import { expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { Site } from './site.ts';
 
 it.skipIf(needsChromium !== '')(`says who holds the upgrade, and how far a rollback goes${needsChromium}`, async () => {

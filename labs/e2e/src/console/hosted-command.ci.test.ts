@@ -1,6 +1,6 @@
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { expect, it } from 'vitest';
-import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab, textOf } from './console-tab.ts';
 import { startHostedConsole } from './hosted-command.ts';
 

@@ -2,11 +2,11 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Client, createClient } from '@lic/client';
+import { launchChromium } from '@lic/support/chromium';
 import { HostingCluster, loopbackLookup } from '@lic/support/hosting-cluster';
 import { sh } from '@lic/support/shell';
 import { tls } from '@lic/transport-tcp';
 import type { Browser } from 'playwright-core';
-import { launchChromium } from '../browser/chromium.ts';
 import { ConsoleTab } from './console-tab.ts';
 
 export const renewUrl = 'https://shop.acme.example/renew';

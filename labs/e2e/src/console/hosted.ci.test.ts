@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
+import { needsChromium } from '@lic/support/chromium';
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { type ConsoleTab, textOf, views } from './console-tab.ts';
 import { type Customer, HostedSite, renewUrl } from './hosted-site.ts';
 

@@ -1,7 +1,8 @@
 // @module-tag long
+
+import { needsChromium } from '@lic/support/chromium';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { type ConsoleTab, textOf } from './console-tab.ts';
 import { Site } from './site.ts';
 

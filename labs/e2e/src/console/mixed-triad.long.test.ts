@@ -1,5 +1,5 @@
+import { needsChromium } from '@lic/support/chromium';
 import { expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { describePreviousRelease } from '../released/previous-release.ts';
 import { today } from '../released/releases.ts';
 import { Site } from './site.ts';

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { needsChromium } from '@lic/support/chromium';
 import { runLic } from '@lic/support/run-lic';
 import { serverNames } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { textOf } from './console-tab.ts';
 import { Site } from './site.ts';
 

@@ -1,6 +1,6 @@
+import { needsChromium } from '@lic/support/chromium';
 import { LicProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { Site } from './site.ts';
 
 describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChromium}`, () => {

@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { adminKeyOf } from '@lic/core/internal';
+import { needsChromium } from '@lic/support/chromium';
 import { LicProcess } from '@lic/support/lic-process';
 import { serverNames } from '@lic/support/triad-under-test';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab, textOf } from './console-tab.ts';
 import { Site } from './site.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { needsChromium } from '@lic/support/chromium';
 import { it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { Site } from './site.ts';
 
 /** Writes the picture in the README. The demo's curves look best in the afternoon. */

@@ -9,10 +9,10 @@ import { readSigningKey } from '@lic/server/src/keys/signing-key.ts';
 import { askAdmin } from '@lic/server/src/remote/requests.ts';
 import { resolveAccess, resolveServers } from '@lic/server/src/remote/server-list.ts';
 import { triadPaths } from '@lic/server/src/site/triad/triad-license.ts';
+import { launchChromium } from '@lic/support/chromium';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { tcp } from '@lic/transport-tcp';
 import type { Browser, BrowserContextOptions } from 'playwright-core';
-import { launchChromium } from '../browser/chromium.ts';
 import { ConsoleTab } from './console-tab.ts';
 
 /** A customer's site: three real servers, products that hold seats, and a browser. */

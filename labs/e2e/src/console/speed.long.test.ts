@@ -1,7 +1,7 @@
 import { loadavg } from 'node:os';
+import { needsChromium } from '@lic/support/chromium';
 import { sleep } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { views } from './console-tab.ts';
 import { Site } from './site.ts';
 

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { usageSchema } from '@lic/protocol/internal/api';
 import { unusedFeatures } from '@lic/server/src/site/demo/features.ts';
+import { needsChromium } from '@lic/support/chromium';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { needsChromium } from '../browser/chromium.ts';
 import { type ConsoleTab, textOf } from './console-tab.ts';
 import { Site } from './site.ts';
 

@@ -1,8 +1,8 @@
+import { needsChromium } from '@lic/support/chromium';
 import { sleep, until } from '@lic/support/waiting';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { cutTexts, faintFields, tabFlaws } from '../browser/accessibility.ts';
-import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
 

@@ -3,12 +3,12 @@ import { readFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ed25519Scheme, parseLicense } from '@lic/core';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { withProof } from '@lic/vendor/internal';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { accessibilityViolations, faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { brokenWords } from '../browser/broken-words.ts';
-import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';
 
 describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { timeout: 120_000 }, () => {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { LicProcess } from '@lic/support/lic-process';
 import { expect, it } from 'vitest';
-import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { StaffTab } from './staff-tab.ts';
 
 /** Writes the picture in the vendor's guide. */

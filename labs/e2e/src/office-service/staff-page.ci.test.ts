@@ -4,13 +4,13 @@ import { appendFile, cp, readdir, readFile } from 'node:fs/promises';
 import { createServer, type RequestListener, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { Office } from '@lic/vendor';
 import { type CallContext, type Role, runCall } from '@lic/vendor/internal';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { faintFields, focusFlaw, tabFlaws } from '../browser/accessibility.ts';
 import { brokenWords } from '../browser/broken-words.ts';
-import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ServedOffice, vendorKey } from './served-office.ts';
 import { StaffTab } from './staff-tab.ts';
 

@@ -3,13 +3,13 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
 import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
+import { needsChromium } from '@lic/support/chromium';
 import { slowProfileSetting } from '@lic/support/patient-profile';
 import { runLic } from '@lic/support/run-lic';
 import { type Slapd, slapdBase, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { sleep, until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { needsChromium } from '../browser/chromium.ts';
 import { Site } from '../console/site.ts';
 import { named } from './page.ts';
 

@@ -1,13 +1,13 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { certificatePath, loadOrMakeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { needsChromium } from '@lic/support/chromium';
 import { freeBasePort } from '@lic/support/free-ports';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { needsChromium } from '../browser/chromium.ts';
 import { ConsoleTab, textOf } from '../console/console-tab.ts';
 import { Site } from '../console/site.ts';
 import { needsGlewlwyd, startGlewlwyd } from './glewlwyd.ts';

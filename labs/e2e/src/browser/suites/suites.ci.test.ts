@@ -4,11 +4,11 @@ import { fileURLToPath } from 'node:url';
 import { schemeFor } from '@lic/core';
 import { type Listener, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { ws } from '@lic/transport-ws';
 import { build } from 'esbuild';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, it } from 'vitest';
-import { launchChromium, needsChromium } from '../chromium.ts';
 import { serveOrders } from './acceptor.ts';
 import { declareSuites, namingRunner } from './declared-suites.ts';
 

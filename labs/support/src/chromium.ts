@@ -1,5 +1,5 @@
-import { spawnSync } from '@lic/support/children';
 import { type Browser, chromium } from 'playwright-core';
+import { spawnSync } from './children.ts';
 
 const pathOf = (command: string): string => spawnSync('which', [command], { encoding: 'utf8' }).stdout.trim();
 
