@@ -92,13 +92,14 @@ export const readingRoutes: readonly RouteItem[] = [
   get('/ready', 'fixed', { isPublic: true }),
   get('/metrics', 'growing', { isPublic: true }),
   get('me', 'fixed'),
-  ...['status', 'events', 'site', 'licenses', 'grants', 'queue', 'denials', 'users'].flatMap((target) =>
+  ...['status', 'events', 'site', 'licenses', 'pools', 'grants', 'queue', 'denials', 'users'].flatMap((target) =>
     withAndWithoutToken(target, 'growing'),
   ),
   get('licenses/files', 'growing'),
   get('grants?sort=-group&limit=1000', 'growing'),
   get(`grants?q=${user}`, 'growing'),
   get(`users?q=${user}&sort=-seats`, 'growing'),
+  get(`pools?feature=${popular}`, 'fixed'),
   get('groups', 'growing'),
   get(`groups?name=${groupName(1)}`, 'fixed'),
   post('admin/recoveryPreview', 'growing'),
@@ -201,6 +202,7 @@ export const routesLeftOut: Readonly<Record<string, readonly string[]>> = {
     'site',
     'licenses',
     'licenseFiles',
+    'pools',
     'grants',
     'queue',
     'denials',
