@@ -1,6 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
-import { type Query, queryLimits } from './query-verbs.ts';
+import { queryLimits } from './query-limits.ts';
+import type { Query } from './query-verbs.ts';
 import { type StatusReport, statusReportSchema } from './values.ts';
 
 type Pool = StatusReport['pools'][number];

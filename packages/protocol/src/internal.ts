@@ -56,7 +56,8 @@ export {
   withServerNotices,
 } from './notices.ts';
 export { probeMessage } from './probe.ts';
-export { activityLimits, isPublicVerb, isQuery, queryLimits, summaryTables, tableFilter } from './query-verbs.ts';
+export { queryLimits } from './query-limits.ts';
+export { activityLimits, isPublicVerb, isQuery, summaryTables, tableFilter } from './query-verbs.ts';
 export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
 export type { ServerMessage } from './server-messages.ts';
 export { serversVariable } from './servers-variable.ts';

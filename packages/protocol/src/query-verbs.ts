@@ -2,26 +2,8 @@ import { monthPattern } from '@lic/core/internal';
 import * as z from 'zod';
 import { advisedActions } from './api/feature-filter.ts';
 import { protocolLimits } from './limits.ts';
+import { queryLimits } from './query-limits.ts';
 import { nameSchema } from './values.ts';
-
-/** Limits of what a query may ask for. */
-export const queryLimits = {
-  /** The maximum number of rows in a page. */
-  rowsMax: 1_000,
-  rowsDefault: 100,
-  /** The maximum number of features whose history is asked for at once. */
-  historiesMax: 200,
-  /** The maximum number of clients whose seats under the policy are asked for at once. */
-  clientsMax: 200,
-  /** The maximum number of reservations that are listed for one pool. */
-  reservationsMax: 20_000,
-  reservationsDefault: 100,
-  /** The maximum number of steps in a curve. */
-  stepsMax: 2_000,
-  stepsDefault: 700,
-  /** The maximum number of conditions on the rows of a table. */
-  conditionsMax: 8,
-} as const;
 
 /** When the list of grants calls a holder idle or silent. A client is also silent after half of its lease. */
 export const activityLimits = {
