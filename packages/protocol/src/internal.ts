@@ -55,6 +55,7 @@ export {
   publicNotice,
   withServerNotices,
 } from './notices.ts';
+export { policyTimeMs } from './policy-time.ts';
 export { probeMessage } from './probe.ts';
 export { queryLimits } from './query-limits.ts';
 export { activityLimits, isPublicVerb, isQuery, summaryTables, tableFilter } from './query-verbs.ts';

@@ -29,6 +29,7 @@ export const fileKinds = {
   configuration: { name: 'configuration', bytesMax: 256 * kib, missing: 'CONFIG_INVALID' },
   key: { name: 'key file', bytesMax: 64 * kib, missing: 'KEY_FILE_MISSING', isSecret: true },
   token: { name: 'token file', bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
+  licenseKey: { name: 'license key', bytesMax: 4 * kib, isSecret: true },
   hostingSecret: { name: "hosting secret's file", bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
   /** Four times the size of a typical system CA bundle. */
   certificates: { name: 'certificates', bytesMax: mib, missing: 'USAGE' },

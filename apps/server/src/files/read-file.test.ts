@@ -3,7 +3,7 @@ import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { fileKinds } from './file-kinds.ts';
-import { readAnyText, readBytes, readLicenseText, readText } from './read-file.ts';
+import { readAnyText, readBytes, readInput, readLicenseText, readText } from './read-file.ts';
 
 const text = 'licensee: Köln GmbH\r\nnote: “€”\n';
 const utf16be = (content: string) => Buffer.from(content, 'utf16le').swap16();
@@ -90,4 +90,14 @@ it('reports a missing file with the error code of its kind', async () => {
     message: "The configuration missing can't be read: no such file.",
   });
   await expect(readBytes('missing', { name: 'license', bytesMax: 1 })).rejects.toMatchObject({ code: 'ENOENT' });
+});
+
+it('refuses endless standard input', async () => {
+  async function* endless(): AsyncGenerator<Buffer> {
+    for (;;) yield Buffer.from('y\n');
+  }
+  await expect(readInput(fileKinds.licenseKey, endless())).rejects.toMatchObject({
+    code: 'FILE_TOO_LARGE',
+    message: "The license key on standard input can't be read: it exceeds the limit of 4096 bytes.",
+  });
 });

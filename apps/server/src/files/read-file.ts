@@ -36,7 +36,7 @@ export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
   try {
     file = await open(path, flags);
     await checkReadable(file, path, kind);
-    return await readUpTo(file, path, kind);
+    return await readUpTo(streamOf(file), path, kind);
   } catch (error) {
     if (error instanceof LicError) throw error;
     throw unreadable(path, kind, error);
@@ -56,7 +56,13 @@ export async function readText(path: string, kind: FileKind): Promise<string> {
 /** Like {@link readText}, for a file that has just been opened at `path`. */
 export async function readOpenText(file: FileHandle, path: string, kind: FileKind): Promise<string> {
   await checkReadable(file, path, kind);
-  return decodeText(await readUpTo(file, path, kind), subjectOf(path, kind));
+  return decodeText(await readUpTo(streamOf(file), path, kind), subjectOf(path, kind));
+}
+
+/** Like {@link readText}, for standard input. */
+export async function readInput(kind: FileKind, input: AsyncIterable<Buffer> = process.stdin): Promise<string> {
+  const place = 'on standard input';
+  return decodeText(await readUpTo(input, place, kind), subjectOf(place, kind));
 }
 
 /** Like {@link readText}, for formats that define no encoding: it also detects Windows-1252. */
@@ -109,13 +115,17 @@ export async function whyNoFile(path: string, stat: Stats): Promise<string | und
     : undefined;
 }
 
+function streamOf(file: FileHandle): AsyncIterable<Buffer> {
+  return file.createReadStream({ autoClose: false });
+}
+
 /** Reads up to the limit, since the size of a pipe or a growing file is unknown. */
-async function readUpTo(file: FileHandle, path: string, kind: FileKind): Promise<Buffer> {
+async function readUpTo(stream: AsyncIterable<Buffer>, path: string, kind: FileKind): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of file.createReadStream({ autoClose: false })) {
-    chunks.push(chunk as Buffer);
-    bytes += (chunk as Buffer).length;
+  for await (const chunk of stream) {
+    chunks.push(chunk);
+    bytes += chunk.length;
     if (bytes > kind.bytesMax) throw tooLarge(path, kind);
   }
   return Buffer.concat(chunks);

@@ -1,6 +1,6 @@
 import type { Runtime, TransportFactory } from '@lic/interfaces';
 import type { AdminRequest, ClientMessage, ErrorMessage, StatusReport, WelcomeMessage } from '@lic/protocol';
-import type { ServerMessage } from '@lic/protocol/internal';
+import { policyTimeMs, type ServerMessage } from '@lic/protocol/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { setAnswerTimeout } from '@lic/runtime/internal/blocked-time';
 import { unlessAborted } from '../calls/aborts.ts';
@@ -111,12 +111,12 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
     else asked?.reject(refusalOf(message));
   });
 
-  const send = (compose: (id: number) => ClientMessage): Promise<ServerMessage> =>
+  const send = (compose: (id: number) => ClientMessage, timeoutMs: number): Promise<ServerMessage> =>
     new Promise((resolve, reject) => {
       const id = nextId++;
-      const timer = setAnswerTimeout(runtime, answerTimeoutMs, (advice) => {
+      const timer = setAnswerTimeout(runtime, timeoutMs, (advice) => {
         waiting.delete(id);
-        reject(new ClientError('TIMEOUT', `${advice}${address} did not answer within ${answerTimeoutMs / 1000} s.`));
+        reject(new ClientError('TIMEOUT', `${advice}${address} did not answer within ${timeoutMs / 1000} s.`));
       });
       waiting.set(id, {
         resolve: (message) => {
@@ -130,9 +130,13 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
       });
       opened.send(compose(id))?.catch((error: ClientError) => waiting.get(id)?.reject(error));
     });
-  const ask = (compose: (id: number) => ClientMessage, signal: AbortSignal | undefined): Promise<ServerMessage> => {
+  const ask = (
+    compose: (id: number) => ClientMessage,
+    signal: AbortSignal | undefined,
+    extraMs = 0,
+  ): Promise<ServerMessage> => {
     checkSignal(signal);
-    return unlessAborted(send(compose), signal);
+    return unlessAborted(send(compose, answerTimeoutMs + extraMs), signal);
   };
   const unexpected = (message: ServerMessage): ClientError =>
     new ClientError('HANDSHAKE_FAILED', `${address} answered with "${message.t}", which does not match the request.`);
@@ -145,7 +149,7 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
       return message.report;
     },
     async admin(request, token, { signal } = {}) {
-      const message = await ask((id) => ({ t: 'admin', id, token, request }), signal);
+      const message = await ask((id) => ({ t: 'admin', id, token, request }), signal, policyTimeMs(request));
       if (message.t !== 'adminAnswer') throw unexpected(message);
       return { message: message.message, result: message.result };
     },

@@ -90,7 +90,7 @@ export interface LedgerOptions {
    */
   readonly restoredTimeMsMax?: number;
   /**
-   * Runs the long work of `prepare` in time slices, and returns undefined if the work is done already. Default: `apply`
+   * Runs the long work of `prepare` and `restore` in time slices, and returns undefined if the work is done already. Default: `apply`
    * does that work, in one piece.
    */
   runInSlices?(work: Iterator<void, void>): Promise<void> | undefined;
@@ -153,7 +153,7 @@ export function createLedger(
     },
     snapshot,
     async restore(chunks) {
-      state = await readSnapshot(chunks, versions, readLicense);
+      state = await readSnapshot(chunks, versions, { readLicense, runInSlices: options.runInSlices?.bind(options) });
       rewindTime(state, options.restoredTimeMsMax ?? Infinity);
       prepared = undefined;
     },

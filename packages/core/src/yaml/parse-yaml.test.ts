@@ -3,6 +3,7 @@ import { parseJson } from '../json/parse-json.ts';
 import { licenseLimits } from '../license/license.ts';
 import { parseTerms } from '../license/parse-license.ts';
 import { parsePolicy, reviewPolicy } from '../policy/parse-policy.ts';
+import { aliasValuesMax } from './expand-aliases.ts';
 import { parseYaml } from './parse-yaml.ts';
 
 it.each(['5.000', '[12.500]', '&shared 5.000', '{ count: 5,000 }', '{ count: 1,000,000, b: 1 }'])(
@@ -55,4 +56,53 @@ it('accepts a small price, explains a decimal comma, and limits its warnings', (
 
 it('merges the keys of an alias', () => {
   expect(parseYaml('a: &base { x: 1 }\nb: { <<: *base, y: 2 }')).toMatchObject({ b: { x: 1, y: 2 } });
+});
+
+const linesOf = (length: number, lineAt: (at: number) => string): string =>
+  Array.from({ length }, (_, at) => `${lineAt(at)}\n`).join('');
+
+it.each(['*base', '{ <<: *base }'])('reads an anchor that hundreds of values use as %s', (use) => {
+  const read = parseYaml(`base: &base { seats: [1] }\n${linesOf(300, (at) => `p${at}: ${use}`)}`);
+  expect(read).toMatchObject({ p0: { seats: [1] }, p299: { seats: [1] } });
+});
+
+it('takes the latest anchor of a name', () => {
+  expect(parseYaml('[&a 1, *a, &a [&a 2, *a], *a, { *a : x }]')).toEqual([1, 1, [2, 2], 2, { 2: 'x' }]);
+});
+
+it.each([
+  ['lists', (aliases: string) => `[${aliases}]`],
+  ['merges', (aliases: string) => `{ <<: [${aliases}] }`],
+])('refuses an alias bomb of %s', (_, wrap) => {
+  const levels = linesOf(30, (at) => `l${at + 1}: &l${at + 1} ${wrap(Array(9).fill(`*l${at}`).join(', '))}`);
+  expect(() => parseYaml(`l0: &l0 { a: 1 }\n${levels}`)).toThrow(`expand to more than ${aliasValuesMax} values`);
+});
+
+it('counts a long text by its length', () => {
+  const text = `a: &a ${'x'.repeat(100_000)}\nb: [${Array(1000).fill('*a').join()}]`;
+  expect(() => parseYaml(text)).toThrow('line 2: The aliases expand to more than');
+});
+
+it.each([
+  ['a: 1\nb: *c', 'line 2: An alias has no anchor'],
+  ['a: 1\nb: &b [*b]', 'line 2: An alias is inside its own anchor'],
+  ['a:\n  b: 1\n  b: 2\na: 3\nc: "', 'line 3: Map keys must be unique. See column 3 of "  b: 2".'],
+])('reports the first flaw of %j', (text, message) => {
+  expect(() => parseYaml(text)).toThrow(
+    expect.objectContaining({ code: 'YAML_INVALID', message: expect.stringContaining(message) }),
+  );
+});
+
+it.each([
+  ['keys', (at: number) => `key-${at}: 1`],
+  ['anchors and aliases', (at: number) => `- [&a${at} x, *a${at}]`],
+])('reads ten times the %s in about ten times the CPU time', { tags: 'long' }, (_, lineAt) => {
+  const cpuOf = (lines: number): number => {
+    const text = linesOf(lines, lineAt);
+    const before = process.cpuUsage();
+    parseYaml(text);
+    return process.cpuUsage(before).user;
+  };
+  const small = cpuOf(4000);
+  expect(cpuOf(40_000)).toBeLessThan(30 * small);
 });

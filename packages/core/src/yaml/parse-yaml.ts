@@ -2,6 +2,8 @@ import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { doubtAboutNumber, lineAt, readNumber, withLineFeeds } from '@lic/interfaces/internal';
 import { type Document, LineCounter, parseDocument, visit } from 'yaml';
 import { commaInNumber } from './comma-in-number.ts';
+import { duplicateKeys } from './duplicate-keys.ts';
+import { expandAliases } from './expand-aliases.ts';
 import { yamlErrorText, yamlPlaceText } from './yaml-error-text.ts';
 
 /** Normalizes hand-edited YAML: converts all line ends to line feeds, and no-break spaces to spaces. */
@@ -20,17 +22,18 @@ export function parseYaml(written: string, { hasSecrets = false } = {}): unknown
   const text = plainYaml(written);
   try {
     const lineCounter = new LineCounter();
-    const document = parseDocument(text, { lineCounter, logLevel: 'error', merge: true, prettyErrors: false });
+    const options = { lineCounter, logLevel: 'error', merge: true, prettyErrors: false, uniqueKeys: false } as const;
+    const document = parseDocument(text, options);
     // Numbers come first, since `{ count: 1,000,000 }` also has a duplicate key.
     checkNumbers(document, text);
-    const [error] = document.errors;
-    if (error === undefined) return document.toJS();
-    const { line, col } = lineCounter.linePos(error.pos[0]);
-    const place = hasSecrets ? `See column ${col}.` : yamlPlaceText(text, error.pos[0], col);
-    throw new LicError('YAML_INVALID', `line ${line}: ${yamlErrorText(error)} ${place}`, { cause: error });
+    const flaw = firstFlaw(document) ?? aliasFlaw(document);
+    if (flaw === undefined) return document.toJS();
+    const { line, col } = lineCounter.linePos(flaw.offset);
+    const place = hasSecrets ? `See column ${col}.` : yamlPlaceText(text, flaw.offset, col);
+    throw new LicError('YAML_INVALID', `line ${line}: ${flaw.message} ${place}`);
   } catch (cause) {
     if (isLicError(cause)) throw cause;
-    // Deep nesting exhausts the stack, and too many aliases are a ReferenceError.
+    // Deep nesting exhausts the stack.
     const why = cause instanceof RangeError ? 'it is nested too deeply' : errorMessage(cause).trimEnd();
     throw new LicError('YAML_INVALID', `${why}.`, { cause });
   }
@@ -39,6 +42,28 @@ export function parseYaml(written: string, { hasSecrets = false } = {}): unknown
 /** Words an error of {@link parseYaml} to follow the name of a file. */
 export function yamlProblem(error: unknown): string {
   return `${isLicError(error, 'NUMBER_AMBIGUOUS') ? 'has an ambiguous number' : 'is not YAML'}: ${errorMessage(error)}`;
+}
+
+/** What is wrong at an offset of the text, as a sentence. */
+interface Flaw {
+  readonly offset: number;
+  readonly message: string;
+}
+
+/** The first syntax error or duplicate key. */
+function firstFlaw({ errors: [error], contents }: Document): Flaw | undefined {
+  let first = error && { offset: error.pos[0], message: yamlErrorText(error) };
+  for (const { range } of duplicateKeys(contents)) {
+    const offset = range?.[0] ?? 0;
+    if (first === undefined || offset < first.offset) first = { offset, message: 'Map keys must be unique.' };
+  }
+  return first;
+}
+
+/** Expands the document's aliases, unless one has a flaw. */
+function aliasFlaw({ contents }: Document): Flaw | undefined {
+  const problem = expandAliases(contents);
+  return problem && { offset: problem.alias.range?.[0] ?? 0, message: problem.message };
 }
 
 function checkNumbers(document: Document, text: string): void {

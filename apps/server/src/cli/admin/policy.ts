@@ -1,7 +1,9 @@
 import type { AdminResult } from '@lic/client';
+import { ledgerLimits } from '@lic/core/internal';
 import { plainYaml } from '@lic/core/internal/yaml';
-import { isLicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
+import { protocolLimits } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
@@ -79,16 +81,32 @@ export function explainPolicy(user: string, feature: string, options: ExplainPol
 const attemptsMax = 120;
 
 /** Repeats the request while the server reads the policy's new directory groups. */
-async function sendPolicy(ask: Ask, request: AdminRequest): Promise<AdminResult> {
+async function sendPolicy(
+  ask: Ask,
+  request: Extract<AdminRequest, { verb: 'policyCheck' | 'policyApply' }>,
+): Promise<AdminResult> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await ask(request);
     } catch (error) {
       if (!isLicError(error)) throw error;
       const code = error.details['reason'] ?? error.code;
+      if (isTooLongForRelease(error, request.text)) throw tooLongForRelease(error);
       if (code !== 'DIRECTORY_BUSY' || attempt === attemptsMax) throw error;
     }
   }
+}
+
+/** A server of an earlier release, asked directly or as the leader, takes a long policy for a malformed request. */
+function isTooLongForRelease({ code, details }: LicError, text: string): boolean {
+  const isMalformed = code === 'BAD_MESSAGE' || details['reason'] === 'UNKNOWN_COMMAND';
+  const isOfThisRelease = details['limit'] === protocolLimits.adminBytesMax;
+  return isMalformed && !isOfThisRelease && text.length > ledgerLimits.smallPolicyCharsMax;
+}
+
+function tooLongForRelease(cause: LicError): LicError {
+  const message = `A server runs an older version, which accepts a policy of at most ${ledgerLimits.smallPolicyCharsMax} characters. Update all servers first.`;
+  return new LicError('POLICY_INVALID', message, { cause });
 }
 
 function showLines({ lines }: Readonly<Record<string, unknown>>): void {
@@ -97,6 +115,9 @@ function showLines({ lines }: Readonly<Record<string, unknown>>): void {
 
 async function read(file: string): Promise<string> {
   const text = await readText(file, fileKinds.policy);
+  const { policyCharsMax } = protocolLimits;
+  if (text.length > policyCharsMax)
+    throw new LicError('POLICY_INVALID', `${file} has ${text.length} characters; the limit is ${policyCharsMax}.`);
   if (/^(?:INCLUDE|EXCLUDE|RESERVE|MAX|GROUP|TIMEOUT)\w*[ \t]/m.test(text) && !/\bpolicy["' ]*:/.test(text))
     throw usageError(`${file} is a FlexNet options file. Convert it with lic import flexnet-options.`);
   return withoutSchemaEntry(plainYaml(text));

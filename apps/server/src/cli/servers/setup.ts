@@ -1,5 +1,4 @@
 import { dirname, resolve } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { isDeepStrictEqual } from 'node:util';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError } from '@lic/interfaces';
@@ -9,7 +8,7 @@ import type { ServerBody } from '@lic/vendor';
 import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
-import { readText } from '../../files/read-file.ts';
+import { readInput, readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { plain, print, printAsProgress, printError, printResult } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
@@ -81,7 +80,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   if (options.json === true) printAsProgress();
   checkedVendorUrl(url);
   namedProxy(options);
-  const key = keyToSend(typedKey === '-' ? (await text(process.stdin)).trim() : typedKey);
+  const key = keyToSend(typedKey === '-' ? (await readInput(fileKinds.licenseKey)).trim() : typedKey);
   const first = firstConfigIn(options.dir);
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && serviceOf(first) !== undefined && services.isAvailable;

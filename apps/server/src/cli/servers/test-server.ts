@@ -2,6 +2,7 @@ import { fstatSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import * as z from 'zod';
+import { failAtLongLine } from '../../files/long-lines.ts';
 import { parseYaml } from '../../files/parse-yaml.ts';
 import { readTermsFile } from '../../keys/license-input.ts';
 import { print } from '../../output/print.ts';
@@ -43,6 +44,7 @@ function hasNoInput(): boolean {
 }
 
 async function answerCommands(control: RemoteControl, signal: AbortSignal): Promise<void> {
+  failAtLongLine(process.stdin);
   for await (const line of createInterface({ input: process.stdin, signal })) {
     if (line.trim() === 'stop') break;
     if (line.trim() === '') continue;

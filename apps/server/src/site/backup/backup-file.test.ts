@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { gunzipSync } from 'node:zlib';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { failAt } from '../../testing/failing-files.ts';
-import { writeBackup } from './backup-file.ts';
+import { backupSurplusLimits, headLine, ledgerLine, usageLinesIn, writeBackup } from './backup-file.ts';
 
 async function* pages() {
   yield ['line'];
@@ -17,6 +17,37 @@ it('a backup is written to a new or an empty file', async () => {
     await backUpTo(path);
     expect(gunzipSync(await readFile(path)).toString()).toBe('line\n');
   }
+});
+
+const head = headLine({ takenAt: '2030-01-01T00:00:00Z', server: 'ash', stateHash: '', records: 1, license: '' });
+const backup = gzipSync(`${head}\n${ledgerLine('AAAA')}\n{"n":1}\n`);
+
+async function countUsageLines(path: string): Promise<number> {
+  let count = 0;
+  for await (const lines of usageLinesIn(path)) count += lines.length;
+  return count;
+}
+
+it.each([
+  ['empty lines', ''],
+  ['records', '{"n":1}'],
+  ['chunks of a snapshot', ledgerLine('A'.repeat(100))],
+  ['long lines', 'x'.repeat(100_000)],
+])('a backup followed by a gibibyte of %s is refused', { tags: 'slow' }, async (_, line) => {
+  await using directory = await TemporaryDirectory.make();
+  const mebibyte = gzipSync(`${line}\n`.repeat(Math.ceil(2 ** 20 / (line.length + 1))));
+  await writeFile(directory.at('backup'), Buffer.concat([backup, ...Array<Buffer>(1024).fill(mebibyte)]));
+  await expect(countUsageLines(directory.at('backup'))).rejects.toMatchObject({
+    code: 'BACKUP_INVALID',
+    message: expect.stringContaining('far more than its 1 usage record'),
+  });
+});
+
+it('a backup may have further lines from a damaged usage file', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const further = backupSurplusLimits.linesMax / 2;
+  await writeFile(directory.at('backup'), Buffer.concat([backup, gzipSync('\n'.repeat(further))]));
+  expect(await countUsageLines(directory.at('backup'))).toBe(further + 1);
 });
 
 // Node has no name for some errors, such as a stale NFS handle.

@@ -6,6 +6,7 @@ import { createGunzip, createGzip } from 'node:zlib';
 import type { UsageLines } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { plural } from '@lic/interfaces/internal';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { protectSecret, replaceFileWith } from '@lic/runtime/internal/files';
@@ -18,8 +19,12 @@ import { usageError } from '../../system/usage-error.ts';
 const format = 1;
 const formatSchema = z.object({ licBackup: z.int() });
 const chunkSchema = z.object({ ledger: z.string() });
-/** The longest line contains a license of at most 1 MiB, which escaping enlarges. */
+/** The longest line contains a policy. */
 export const backupLineCharsMax = 16 * 1024 * 1024;
+/** How much a backup may have beyond the records that its header counts. A damaged usage file can add some lines. */
+export const backupSurplusLimits = { linesMax: 100_000, charsMax: 64 * 1024 * 1024 } as const;
+/** Only a few chunks of a snapshot are shorter. */
+const chunkLineCharsMin = 100;
 
 const stoppedSchema = z.object({
   /** Positions are comparable only within one instance of a triad. */
@@ -114,7 +119,20 @@ export async function* ledgerChunksIn(path: string): AsyncGenerator<Uint8Array> 
 
 /** The usage record. It reads the file to its end, so it throws `BACKUP_INVALID` for any damage. */
 export async function* usageLinesIn(path: string): AsyncGenerator<readonly string[]> {
-  for await (const lines of linesIn(path)) yield lines.filter(isUsageLine);
+  const { records } = await readBackupHead(path);
+  let counted = 0;
+  let surplusChars = 0;
+  let hasUsageBegun = false;
+  for await (const lines of linesIn(path)) {
+    for (const line of lines) {
+      hasUsageBegun ||= isUsageLine(line);
+      if (!hasUsageBegun && line.length >= chunkLineCharsMin) continue;
+      if (++counted > records) surplusChars += line.length;
+    }
+    if (counted - records > backupSurplusLimits.linesMax || surplusChars > backupSurplusLimits.charsMax)
+      throw invalidBackup(path, `it contains far more than its ${plural(records, 'usage record')}.`);
+    yield lines.filter(isUsageLine);
+  }
 }
 
 /** The usage record with the numbers of its lines, for a check. */

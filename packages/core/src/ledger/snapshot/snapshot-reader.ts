@@ -1,6 +1,7 @@
 import { isLicError, LicError } from '@lic/interfaces';
 import type { License } from '../../license/license.ts';
 import { combineLicenses } from '../../license/license-set.ts';
+import { allSteps } from '../../steps/all-steps.ts';
 import { linkBorrow, newBorrow } from '../borrows/borrow-records.ts';
 import { linkLapsedBorrow, newLapsedBorrow } from '../borrows/lapsed-borrows.ts';
 import { linkGrant, newGrant } from '../checkout/grants.ts';
@@ -33,6 +34,12 @@ import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writ
 /** An upper bound for any block. The largest is the first, with the licenses of one command and a policy. */
 const blockBytesMax = 16 * 1024 * 1024;
 
+/** `LedgerOptions` describes these. */
+interface ReadOptions {
+  readonly readLicense?: ((text: string) => License) | undefined;
+  readonly runInSlices?: ((work: Generator<void, void>) => Promise<void> | void) | undefined;
+}
+
 /**
  * Reads a snapshot into a new state as its chunks arrive, wherever they were split. Throws `SNAPSHOT_INVALID` if it is
  * incomplete or its records don't match the hash in its head, and `LEDGER_VERSION` if its ledger version or format is
@@ -41,12 +48,17 @@ const blockBytesMax = 16 * 1024 * 1024;
 export async function readSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   versions: LedgerVersionRange = ledgerVersions,
-  readLicense?: (text: string) => License,
+  { readLicense, runInSlices = allSteps }: ReadOptions = {},
 ): Promise<LedgerState> {
   const reader = new SnapshotReader(versions, readLicense);
   // One reused buffer joins the rest of a chunk with the next chunk.
   let buffer = new Uint8Array(0);
   let pending = 0;
+  function* takePending(): Generator<void, void> {
+    const taken = yield* takeBlocks(buffer.subarray(0, pending), reader);
+    if (taken > 0) buffer.copyWithin(0, taken, pending);
+    pending -= taken;
+  }
   for await (const chunk of chunks) {
     const length = pending + chunk.length;
     if (length > buffer.length) {
@@ -55,46 +67,42 @@ export async function readSnapshot(
       buffer = grown;
     }
     buffer.set(chunk, pending);
-    const taken = checked(() => takeBlocks(buffer.subarray(0, length), reader));
-    if (taken > 0) buffer.copyWithin(0, taken, length);
-    pending = length - taken;
+    pending = length;
+    try {
+      await runInSlices(takePending());
+    } catch (cause) {
+      throw readError(cause);
+    }
   }
-  return checked(() => {
+  try {
     if (pending > 0) throw new RangeError('bytes after the last whole block');
     return reader.end();
-  });
+  } catch (cause) {
+    throw readError(cause);
+  }
 }
 
 /** Reads all complete blocks. Returns their length in bytes. */
-function takeBlocks(bytes: Uint8Array<ArrayBuffer>, reader: SnapshotReader): number {
+function* takeBlocks(bytes: Uint8Array<ArrayBuffer>, reader: SnapshotReader): Generator<void, number> {
   let at = 0;
   while (bytes.length - at >= 4) {
     const length = new DataView(bytes.buffer, bytes.byteOffset + at).getUint32(0, true);
     if (length > blockBytesMax) throw new RangeError('a block longer than any is written');
     if (bytes.length - at - 4 < length) break;
-    reader.block(bytes.subarray(at + 4, at + 4 + length));
+    yield* reader.block(bytes.subarray(at + 4, at + 4 + length));
     at += 4 + length;
   }
   return at;
 }
 
-function checked<T>(read: () => T): T {
-  try {
-    return read();
-  } catch (cause) {
-    if (isLicError(cause, 'LEDGER_VERSION')) throw cause;
-    const what = cause instanceof Error ? cause.message : String(cause);
-    throw new LicError(
-      'SNAPSHOT_INVALID',
-      `The snapshot of the ledger is damaged or incomplete: ${what}. Fetch it again from a peer.`,
-      {
-        cause,
-      },
-    );
-  }
+function readError(cause: unknown): LicError {
+  if (isLicError(cause, 'LEDGER_VERSION')) return cause;
+  const what = cause instanceof Error ? cause.message : String(cause);
+  const message = `The snapshot of the ledger is damaged or incomplete: ${what}. Fetch it again from a peer.`;
+  return new LicError('SNAPSHOT_INVALID', message, { cause });
 }
 
-/** Reads a snapshot block by block. A block is a small unit of work. */
+/** Reads a snapshot block by block. A block is a small unit of work, except for the first one's policy. */
 class SnapshotReader {
   readonly #state: LedgerState;
   readonly #source = new ByteReader({
@@ -114,12 +122,12 @@ class SnapshotReader {
     this.#state = new LedgerState(versions, readLicense);
   }
 
-  block(bytes: Uint8Array<ArrayBuffer>): void {
+  *block(bytes: Uint8Array<ArrayBuffer>): Generator<void, void> {
     if (this.#hasEnd) throw new RangeError('a block after the last');
     const source = this.#source;
     source.open(bytes);
     if (!this.#hasHead) {
-      this.#readHead();
+      yield* this.#readHead();
       return;
     }
     const tag = source.byte();
@@ -161,7 +169,7 @@ class SnapshotReader {
     return state;
   }
 
-  #readHead(): void {
+  *#readHead(): Generator<void, void> {
     const source = this.#source;
     const state = this.#state;
     if (source.text() !== snapshotMagic) throw new RangeError('it begins with something else');
@@ -181,7 +189,7 @@ class SnapshotReader {
     }
     const policyText = format === first ? '' : source.text();
     const policyJson = format === first ? '' : source.text();
-    if (policyJson !== '') state.setPolicy(policyText, policyJson);
+    if (policyJson !== '') state.adoptPolicy(yield* state.indexPolicy(policyText, policyJson));
     state.seatNames = state.policyNames;
     this.#hasHead = true;
   }

@@ -6,7 +6,6 @@ import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
 import { UserNames } from '../../policy/user-names.ts';
-import { allSteps } from '../../steps/all-steps.ts';
 import { IdIndex } from '../collections/id-index.ts';
 import { RecordTable } from '../collections/record-table.ts';
 import { SortedList } from '../collections/sorted-list.ts';
@@ -332,12 +331,7 @@ export class LedgerState extends LedgerGlobals {
     return seatNamesUnder(this.version, this.policyDocument);
   }
 
-  /** Stores and indexes a policy. The caller has to update grants, queues and pools. */
-  setPolicy(text: string, json: string): void {
-    this.adoptPolicy(allSteps(this.indexPolicy(text, json)));
-  }
-
-  /** The first half of `setPolicy`, in steps. It changes nothing. */
+  /** Indexes a policy, in steps. It changes nothing. */
   *indexPolicy(text: string, json: string): Generator<void, IndexedPolicy> {
     const written = JSON.parse(json) as PolicyDocument;
     const document = policyUnder(this.version, written, text);
@@ -347,14 +341,16 @@ export class LedgerState extends LedgerGlobals {
     const userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document), users);
     const index = document.rules.length === 0 ? undefined : new PolicyIndex(document, userGroups, hosts);
     yield;
-    this.#recordHash.begin();
-    for (const part of [text, json]) this.#recordHash.text(part);
-    this.#recordHash.end();
-    const digest = new MultisetHash().hexWith(this.#recordHash);
+    // The state's own hasher may be used between two steps.
+    const hash = new RecordHash();
+    hash.begin();
+    for (const part of [text, json]) yield* hash.textInSteps(part);
+    hash.end();
+    const digest = new MultisetHash().hexWith(hash);
     return { text, json, document, keyNames: this.userNamesOf(written), userGroups, index, digest };
   }
 
-  /** The second half of `setPolicy`. */
+  /** Stores an indexed policy. The caller has to update grants, queues and pools. */
   adoptPolicy({ text, json, document, keyNames, userGroups, index, digest }: IndexedPolicy): void {
     this.policyText = text;
     this.policyJson = json;

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { allSteps } from '../../steps/all-steps.ts';
 import { applyCommand } from '../apply/apply-command.ts';
 import { decodeCommand } from '../commands/command-codec.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
@@ -9,6 +10,22 @@ import { writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type { LedgerRecord } from './records.ts';
 import { MultisetHash, RecordHash } from './state-hash.ts';
+
+function setPolicy(state: LedgerState, text: string, json: string): void {
+  state.adoptPolicy(allSteps(state.indexPolicy(text, json)));
+}
+
+it('hashes a long text in steps as it does at once', () => {
+  const text = 'äb€'.repeat(50_001);
+  const digestBy = (add: (hash: RecordHash) => unknown): string => {
+    const hash = new RecordHash();
+    hash.begin();
+    add(hash);
+    hash.end();
+    return new MultisetHash().hexWith(hash);
+  };
+  expect(digestBy((hash) => allSteps(hash.textInSteps(text)))).toBe(digestBy((hash) => hash.text(text)));
+});
 
 function stateOf(log: readonly Uint8Array[]): LedgerState {
   const state = new LedgerState();
@@ -61,7 +78,7 @@ describe('the state hash (I9)', () => {
             { license: state.license, licenses: [] },
             { license: state.licenseText, licenseHash: state.licenseHash },
           );
-        if (state.policyJson !== '') bare.setPolicy(state.policyText, state.policyJson);
+        if (state.policyJson !== '') setPolicy(bare, state.policyText, state.policyJson);
         for (const server of state.drained) bare.drained.add(server);
         for (const [name, one] of state.administrators) bare.administrators.set(name, one);
         for (const [server, id] of state.ownActions) bare.ownActions.set(server, id);
@@ -129,8 +146,8 @@ describe('the state hash (I9)', () => {
       (state) => state.usage.atMs++,
       (state) => state.usage.unsigned++,
       (state) => state.usage.unsignedSinceMs++,
-      (state) => state.setPolicy('policy: 1', emptyPolicy),
-      (state) => state.setPolicy('policy: 1 ', emptyPolicy),
+      (state) => setPolicy(state, 'policy: 1', emptyPolicy),
+      (state) => setPolicy(state, 'policy: 1 ', emptyPolicy),
       (state) =>
         state.setLicense(
           { license: state.license!, licenses: [] },

@@ -2,6 +2,8 @@ import type { FieldStream } from './field-stream.ts';
 
 /** The size of the buffer of 32-bit words. Most records fit into it. */
 const wordsMax = 256;
+/** About a millisecond's work. It is even, so that no word is split. */
+const unitsPerStep = 65_536;
 
 /**
  * Hashes one record into 128 bits: four 32-bit lanes process the same words with different constants (MurmurHash3's
@@ -41,21 +43,38 @@ export class RecordHash implements FieldStream {
   }
 
   text(value: string): string {
-    const words = this.#words;
-    const { length } = value;
+    this.#word(value.length);
+    this.#units(value, 0, value.length);
+    return value;
+  }
+
+  /** Like `text`, in steps, for a text of megabytes. */
+  *textInSteps(value: string): Generator<void, void> {
+    this.#word(value.length);
+    for (let from = 0; from < value.length; from += unitsPerStep) {
+      this.#units(value, from, Math.min(value.length, from + unitsPerStep));
+      yield;
+    }
+  }
+
+  #word(value: number): void {
     if (this.#buffered === wordsMax) this.#flush();
+    this.#words[this.#buffered++] = value;
+  }
+
+  /** Adds the UTF-16 units from `from` to `end`, two in a word. */
+  #units(value: string, from: number, end: number): void {
+    const words = this.#words;
     let at = this.#buffered;
-    words[at++] = length;
-    for (let i = 0; i < length; i += 2) {
+    for (let i = from; i < end; i += 2) {
       if (at === wordsMax) {
         this.#buffered = at;
         this.#flush();
         at = 0;
       }
-      words[at++] = value.charCodeAt(i) | (i + 1 < length ? value.charCodeAt(i + 1) << 16 : 0);
+      words[at++] = value.charCodeAt(i) | (i + 1 < end ? value.charCodeAt(i + 1) << 16 : 0);
     }
     this.#buffered = at;
-    return value;
   }
 
   end(): void {

@@ -1,7 +1,7 @@
 import { refusalError } from '@lic/core/internal';
 import { LicError, type PeerId } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
-import { controlRequestSchema } from '@lic/protocol/internal';
+import { controlRequestSchema, policyTimeMs } from '@lic/protocol/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { withHoldAdvice } from '../../cluster/members/upgrade-hold.ts';
@@ -82,7 +82,8 @@ export class AdminService {
         { retryable: true },
       );
     }
-    return outcomeSchema.parse(await calls.call(leader, 'admin.run', { by, request: complete }, forwardMs));
+    const timeoutMs = forwardMs + policyTimeMs(complete);
+    return outcomeSchema.parse(await calls.call(leader, 'admin.run', { by, request: complete }, timeoutMs));
   }
 
   /**

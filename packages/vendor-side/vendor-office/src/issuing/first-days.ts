@@ -17,13 +17,17 @@ export function latestDayAt(at: string): Day {
 
 /** Lets the entries that follow nothing begin in UTC+14. The starts of `entries` must be dates. */
 export function withEarlyStarts(entries: readonly LicenseFeature[], holdings: readonly Holding[]): LicenseFeature[] {
+  const starts = new Set(entries.flatMap(({ startsAt }) => (startsAt === undefined ? [] : dayOf(startsAt))));
+  const freshDays = [...starts].filter((day) => !isRenewalDay(day, holdings));
+  const servedBefore = new Map(freshDays.map((day) => [day, namesServedOn(day - 1, entries)]));
   return entries.map((entry) => {
     // The start of a stock identifies its counter, so it must be the same in every file.
     if (entry.startsAt === undefined || entry.metered === 'once') return entry;
     const first = dayOf(entry.startsAt);
-    if (isRenewalDay(first, holdings) || beginsMeterPeriod(first, entry)) return entry;
+    const served = servedBefore.get(first);
+    if (served === undefined || beginsMeterPeriod(first, entry)) return entry;
     // Seats of the day before, also those in their grace period, would add to the early ones.
-    if (entries.some((other) => grantsOn(first - 1, other) && shareFeature(entry, other))) return entry;
+    if (servedNames(entry).some((name) => served.has(name))) return entry;
     const startsAt = new Date(first * dayMs - firstZoneAheadMs).toISOString().replace('.000', '');
     return { ...entry, startsAt };
   });
@@ -53,9 +57,8 @@ function grantsOn(day: Day, { startsAt, expiresAt, graceDays = 0 }: LicenseFeatu
   return (startsAt === undefined || dayOf(startsAt) <= day) && day <= dayOf(expiresAt) + graceDays;
 }
 
-function shareFeature(a: LicenseFeature, b: LicenseFeature): boolean {
-  const names = servedNames(a);
-  return servedNames(b).some((name) => names.includes(name));
+function namesServedOn(day: Day, entries: readonly LicenseFeature[]): ReadonlySet<string> {
+  return new Set(entries.filter((entry) => grantsOn(day, entry)).flatMap(servedNames));
 }
 
 /** The features whose checkouts an entry serves, in any version. */

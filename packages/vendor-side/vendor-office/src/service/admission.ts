@@ -6,8 +6,8 @@ import { networkOf } from '@lic/overload/internal';
 /** The limits of the vendor's service. A whole company may activate at once from one address. */
 export const serviceLimits = {
   bodyBytesMax: 65_536,
-  /** The largest body of a hosting process's pull, whose figures may have 30 days of 500 features. */
-  pullBytesMax: 1_048_576,
+  /** The largest body of a hosting process's pull, which may have 30 days of 500 features and 100 000 personal keys. */
+  pullBytesMax: 4 * 1_048_576,
   /** The rate limit for each address. */
   rate: { perSecond: 20, burst: 500 },
   /** The rate limit for each address of a hosting process, which pulls for thousands of customers. */

@@ -42,15 +42,18 @@ export function groupEntries(
     continued.push({ continues, features });
   }
   const fresh: Group[] = [];
+  const pools = new Map(continued.map((group) => [group, new Set(group.features.map(poolOf))]));
   for (const entry of rest) {
     const pool = poolOf(entry);
-    const hasRoom = ({ features }: Group) => !features.some((one) => one.name === entry.name && poolOf(one) === pool);
+    const hasRoom = (group: Group) => pools.get(group)?.has(pool) !== true;
     const isTight = fresh.length + continued.length >= roomyLicensesMax;
-    const group =
+    const found =
       fresh.find((one) => one.features[0]?.expiresAt === entry.expiresAt && hasRoom(one)) ??
       (isTight ? [...fresh, ...continued.toReversed()].find(hasRoom) : undefined);
-    if (group === undefined) fresh.push({ features: [entry] });
-    else group.features.push(entry);
+    const group: Group = found ?? { features: [] };
+    if (found === undefined) fresh.push(group);
+    group.features.push(entry);
+    pools.set(group, (pools.get(group) ?? new Set<string>()).add(pool));
   }
   return [...fresh, ...continued];
 }

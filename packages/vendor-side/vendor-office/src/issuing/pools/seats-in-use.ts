@@ -49,13 +49,11 @@ export function inUseConcerns({ before, after, today }: PoolChange, former: read
 
 /** Returns the pools with the grace periods of their file, which may be those of a holding that has since ended. */
 function asSigned({ pools, entries }: PoolChange['before']): Pool[] {
-  return pools.map((pool) => {
-    const own = [
-      pool.terms,
-      ...entries.filter((one) => one.name === pool.terms.name && poolOf(one) === poolOf(pool.terms)),
-    ];
-    return { ...pool, terms: { ...pool.terms, graceDays: Math.max(...own.map(({ graceDays = 0 }) => graceDays)) } };
-  });
+  const longest = new Map<string, number>();
+  const graceDaysOf = (one: Pick<LicenseFeature, 'name' | 'version' | 'graceDays'>): number =>
+    Math.max(one.graceDays ?? 0, longest.get(poolOf(one)) ?? 0);
+  for (const entry of entries) longest.set(poolOf(entry), graceDaysOf(entry));
+  return pools.map((pool) => ({ ...pool, terms: { ...pool.terms, graceDays: graceDaysOf(pool.terms) } }));
 }
 
 /**

@@ -5,13 +5,14 @@ import type { Draft } from './draft.ts';
 
 /** A higher version of a feature replaces one that the customer had. */
 export function versionRises({ before, after }: Draft): Cause[] {
-  const raised = before.filter((seats) => isRaised(seats, after));
+  const byFeature = new Map<string, readonly SeatTimeline[]>();
+  for (const seats of after) byFeature.set(seats.feature, [...(byFeature.get(seats.feature) ?? []), seats]);
+  const raised = before.filter((seats) => isRaised(seats, byFeature.get(seats.feature) ?? []));
   const names = [...new Set(raised.map(({ feature }) => feature))];
   return names.length > 0 ? [{ code: 'versionRises', names }] : [];
 }
 
-function isRaised(old: SeatTimeline, after: readonly SeatTimeline[]): boolean {
-  const ofFeature = after.filter(({ feature }) => feature === old.feature);
+function isRaised(old: SeatTimeline, ofFeature: readonly SeatTimeline[]): boolean {
   const keepsVersion = ofFeature.some(({ version }) => compareVersions(version, old.version) === 0);
   return !keepsVersion && hasVersionAbove(ofFeature, old.version);
 }
