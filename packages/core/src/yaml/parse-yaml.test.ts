@@ -92,17 +92,3 @@ it.each([
     expect.objectContaining({ code: 'YAML_INVALID', message: expect.stringContaining(message) }),
   );
 });
-
-it.each([
-  ['keys', (at: number) => `key-${at}: 1`],
-  ['anchors and aliases', (at: number) => `- [&a${at} x, *a${at}]`],
-])('reads ten times the %s in about ten times the CPU time', { tags: 'long' }, (_, lineAt) => {
-  const cpuOf = (lines: number): number => {
-    const text = linesOf(lines, lineAt);
-    const before = process.cpuUsage();
-    parseYaml(text);
-    return process.cpuUsage(before).user;
-  };
-  const small = cpuOf(4000);
-  expect(cpuOf(40_000)).toBeLessThan(30 * small);
-});

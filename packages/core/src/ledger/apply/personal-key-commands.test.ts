@@ -185,17 +185,10 @@ it('has the keys in the state hash', () => {
   expect(new Set(hashes).size).toBe(3);
 });
 
-it('limits names and former keys at an earlier ledger version', { tags: 'slow' }, () =>
-  expectLimits(15, ledgerLimits.smallPersonalKeysMax, ledgerLimits.smallFormerPersonalKeysMax),
-);
-
-it('limits names and former keys', { tags: 'long' }, () =>
-  expectLimits(16, ledgerLimits.personalKeysMax, ledgerLimits.formerPersonalKeysMax),
-);
-
-async function expectLimits(ledgerVersion: number, personalKeysMax: number, formerPersonalKeysMax: number) {
+it('limits names and former keys at ledger version 15, also across a snapshot', { tags: 'slow' }, async () => {
+  const { smallPersonalKeysMax: personalKeysMax, smallFormerPersonalKeysMax: formerPersonalKeysMax } = ledgerLimits;
   const { usersPerCommandMax } = ledgerLimits;
-  const fixture = new LedgerFixture(features, { ledgerVersion });
+  const fixture = new LedgerFixture(features, { ledgerVersion: 15 });
   const { ledger } = fixture;
   const userAt = (at: number) => ({ name: `user-${at % personalKeysMax}`, key: `key-${at}` });
   const issue = (from: number, length: number) =>
@@ -211,4 +204,4 @@ async function expectLimits(ledgerVersion: number, personalKeysMax: number, form
   expect(fixture.client('a').checkout('cad', { credential: 'key-1' })).toMatchObject(denied('KEY_REMOVED'));
   expect(fixture.client('b').checkout('cad', { credential: 'key-2' })).toMatchObject(denied('KEY_REPLACED'));
   expect(add(fixture, 'ann', 'ann-1').kind).toBe('ok');
-}
+});

@@ -96,7 +96,7 @@ describe('what a customer may ask', () => {
     expect(await apply('groups:\n  team: { directory: staff }\n')).toMatchObject(refused('from a directory'));
   });
 
-  it('applies a policy of megabytes, and limits how many it parses', { tags: 'long' }, async () => {
+  it('applies a policy of megabytes, and limits how many it parses', { tags: 'slow' }, async () => {
     const customer = await awake();
     const ask = await customer.administrator();
     const text = 'policy: 1\n#'.padEnd(customerLimits.policyChars.burst / 4.5, '#');

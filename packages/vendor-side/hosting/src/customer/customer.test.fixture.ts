@@ -183,7 +183,8 @@ export class TestClient {
     const welcome = this.#welcome;
     if (welcome === undefined) throw new Error('Only a server that has greeted can be asked.');
     const signing = withProof(unsigned, token, { server: welcome.server.key, challenge: welcome.challenge });
-    return signing.then((signed) => this.#exchange(`request ${id}`, signed));
+    // A server reads a long message only if it begins with these fields.
+    return signing.then(({ t, id, proof, ...rest }) => this.#exchange(`request ${id}`, { t, id, proof, ...rest }));
   }
 
   /** Sends the session's next request. */
