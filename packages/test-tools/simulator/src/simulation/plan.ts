@@ -26,7 +26,14 @@ export const planSchema = z.strictObject({
     allowShortLeases: z.boolean(),
     borrowMarginMs: ms.default(borrowMarginMs),
   }),
-  timing: z.strictObject({ roundMs: ms, electionTimeoutMinMs: ms, electionTimeoutMaxMs: ms }),
+  timing: z.strictObject({
+    roundMs: ms,
+    electionTimeoutMinMs: ms,
+    electionTimeoutMaxMs: ms,
+    heartbeat: z.strictObject({ intervalMs: ms, timeoutMs: ms }).optional(),
+  }),
+  /** The servers that lack `timing.heartbeat`, as during a rolling upgrade. */
+  ranksWithoutHeartbeat: z.array(z.int()).optional(),
   raft: z.record(z.string(), z.number()),
   failback: z.enum(['auto', 'sticky']),
   failbackAfterMs: ms,

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { commitsInTime } from './log-capacity.ts';
 import { usableLeaseSecondsMin } from './round-trips.ts';
 import { generateSchedule, parseSchedule } from './schedule.ts';
+import { timingOfRank } from './wan-profile.ts';
 
 describe('a schedule', () => {
   it('is the same for one seed, and survives its file', () => {
@@ -75,6 +76,12 @@ describe('a schedule', () => {
       const leases = plan.features.flatMap(({ leaseSeconds }) => leaseSeconds ?? []);
       expect(Math.min(...leases), `seed ${seed}`).toBeGreaterThanOrEqual(usableLeaseSecondsMin(plan));
     }
+  });
+
+  it('has the profile wan in some triads: on all servers, on two, or on one', () => {
+    const plans = Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1).plan);
+    const counts = plans.map((plan) => [1, 2, 3].filter((rank) => timingOfRank(plan, rank).heartbeat).length);
+    expect(new Set(counts)).toEqual(new Set([0, 1, 2, 3]));
   });
 
   it('explains what is wrong with an invalid file', () => {

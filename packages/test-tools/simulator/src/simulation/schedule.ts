@@ -6,6 +6,7 @@ import { generateClockEpisodes } from './clock-episodes.ts';
 import { withSufficientLog } from './log-capacity.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
 import { usableLeaseSecondsMin, withRegions, withUsableLeases } from './round-trips.ts';
+import { withWanProfile } from './wan-profile.ts';
 
 const scheduledSchema = z.strictObject({
   /** An event's details are generated from the seed and this id, so they don't change if other events are removed. */
@@ -85,8 +86,9 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   const random = seededRandom(seed).fork('schedule');
   const profile = generateHabits(random.fork('habits'));
   const forReturn = random.fork('return');
+  const placed = withRegions(generatePlan(random.fork('plan')), random.fork('regions'));
   const plan = {
-    ...withEarlyBusy(withRegions(generatePlan(random.fork('plan')), random.fork('regions')), profile.clients),
+    ...withEarlyBusy(withWanProfile(placed, random.fork('timing profile')), profile.clients),
     ...(forReturn.chance(longReturnShare)
       ? { returnMsOfClient: Math.ceil(forReturn.between(600, 2_000) / profile.clients) }
       : {}),

@@ -10,6 +10,7 @@ import { ClusterServer } from '../cluster/cluster-server.ts';
 import type { FaultTracker } from '../faults/fault-tracker.ts';
 import type { ServerPaths } from '../rare-paths/server-paths.ts';
 import { type Plan, pickMs } from './plan.ts';
+import { timingOfRank } from './wan-profile.ts';
 
 /** Dependencies and observers of a simulated server. */
 export interface WatchedServerParts {
@@ -32,12 +33,12 @@ const clockOffsetMsMax = 20_000;
 /** Creates a server, not started, with checks around its store, its consensus and its log. */
 export function watchedServer(named: NamedServer, license: string, parts: WatchedServerParts): ClusterServer {
   const { world, network, plan, fail, note, serverPaths, consensus, tracker } = parts;
-  const { timing, settings, raft, failback, failbackAfterMs, sync, isNew, costs, returnMsOfClient } = plan;
+  const { settings, raft, failback, failbackAfterMs, sync, isNew, costs, returnMsOfClient } = plan;
   const random = world.random.fork(`pace of ${named.name}`);
   const server = new ClusterServer(named, license, {
     world,
     network,
-    timing,
+    timing: timingOfRank(plan, named.rank),
     settings,
     isNew,
     raft,
