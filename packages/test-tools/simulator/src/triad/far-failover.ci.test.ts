@@ -50,7 +50,7 @@ async function expectQuickFailover(setting: Setting): Promise<void> {
   const seenAs = setting.seed % 2 === 0 ? 'reset' : 'orderly';
   const { elections, grantedMs, longestMs } = await failOver(setting, (leader) => leader.kill({ seenAs }));
   expect(elections).toBe(1);
-  expect(grantedMs).toBeLessThanOrEqual(9 * longestMs + 7 * setting.syncMs);
+  expect(grantedMs).toBeLessThanOrEqual(8 * longestMs + 7 * setting.syncMs);
 }
 
 function unequal(seed: number): Setting {
@@ -61,7 +61,7 @@ function unequal(seed: number): Setting {
 
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
 
-describe('a kill of the leader costs one election, and at most 9 round trips and 7 syncs until the next grant', () => {
+describe('a kill of the leader costs one election, and at most 8 round trips and 7 syncs until the next grant', () => {
   it.each([0.2, 2, 20, 50, 100, 160, 200])('with round trips of %d ms', async (ms) => {
     for (const seed of seeds(2)) await expectQuickFailover({ seed, timing: wan, syncMs: 1, roundTripMs: () => ms });
   });

@@ -70,6 +70,28 @@ describe('a silent leader', () => {
   });
 });
 
+it('a busy client keeps to one connection although each answer takes longer than the repeat time', async () => {
+  const cluster = await triad([wan, wan, wan], 300);
+  const client = cluster.client({ host: 'desk' });
+  await cluster.during(client.checkout('compare'));
+  await cluster.run(1_000);
+  const counts = new Set<number>();
+  for (let round = 0; round < 3; round++) {
+    let isDone = false;
+    const work = client
+      .withLicense('compare', () => {})
+      .finally(() => {
+        isDone = true;
+      });
+    await cluster.until('a checkin', () => {
+      counts.add(cluster.network.connectionCount('desk'));
+      return isDone;
+    });
+    await work;
+  }
+  expect(counts).toEqual(new Set([1]));
+});
+
 it.each([
   ['lan', 10_000, lan],
   ['wan', 60_000, wan],
