@@ -107,6 +107,8 @@ export type { DryRunViews, NamePreview } from './ledger/queries/dry-runs.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
 export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
+export type { PersonalKeySteps } from './ledger/queries/personal-key-views.ts';
+export type { PoolViews } from './ledger/queries/pool-views.ts';
 export { policyUnder } from './ledger/state/indexed-policy.ts';
 export { coveringSettings, holdOf } from './ledger/terms/lease-bounds.ts';
 export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';

@@ -234,15 +234,16 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
         }),
     }),
     verb('names', {
-      help: 'Lists the owners of named-user seats; requires protocol version 3',
+      help: 'Lists the owners of named-user seats, 1000 at a time; requires protocol version 3',
       role: 'viewer',
-      fields: { feature: nameSchema.optional() },
+      fields: { feature: nameSchema.optional(), offset: z.int().min(0).optional().describe('seats to skip') },
       result: () =>
         z.object({
           seats: z.array(
             z.object({ ...facts.pool(), user: z.string(), since: facts.instant(), isFree: z.literal(true).optional() }),
           ),
-          cut: z.boolean().describe('true if the list is truncated'),
+          cut: z.boolean().describe('true if more seats follow'),
+          total: z.int().optional().describe('the number of seats on all pages, if there are several'),
         }),
     }),
     verb('name', {

@@ -276,12 +276,33 @@ export const querySchema = z.discriminatedUnion('verb', [
     )
     .meta({ role: 'viewer' }),
   z
-    .strictObject({ verb: z.literal('groups'), ...page, name: nameSchema.optional().describe('this group only') })
+    .strictObject({
+      verb: z.literal('groups'),
+      ...page,
+      name: nameSchema.optional().describe('this group only'),
+      memberOffset: z
+        .int()
+        .min(0)
+        .optional()
+        .describe('members to skip in each group; start with 0 to fetch all members of a large group'),
+    })
     .describe("Searches the policy's groups by their names and members")
     .meta({ role: 'viewer' }),
   z
+    .strictObject({
+      verb: z.literal('rules'),
+      ...page,
+      feature: z
+        .array(nameSchema)
+        .max(queryLimits.historiesMax)
+        .optional()
+        .describe(`only the rules for these features, up to ${queryLimits.historiesMax}, and for every feature`),
+    })
+    .describe("Searches the policy's rules, in the order of their lines")
+    .meta({ role: 'viewer' }),
+  z
     .strictObject({ verb: z.literal('acts'), ...page })
-    .describe('Searches administrative actions, newest first')
+    .describe('Searches the latest administrative actions, newest first')
     .meta({ role: 'viewer' }),
 ]);
 

@@ -11,10 +11,11 @@ const isRequired = () => z.boolean().describe('the license key cannot check out 
 export const userVerbs = () =>
   [
     verb('userKeys', {
-      help: 'The users, jobs and services that have a personal key',
+      help: 'The users, jobs and services that have a personal key, by name and 10000 at a time',
       role: 'viewer',
       fields: {
         names: batchOf(nameSchema).optional().describe('only these names, matched as in a policy'),
+        after: nameSchema.optional().describe('`next` from the previous page'),
       },
       result: () =>
         z.object({
@@ -30,6 +31,7 @@ export const userVerbs = () =>
             }),
           ),
           isRequired: isRequired(),
+          next: z.string().optional().describe('present if more users follow'),
         }),
     }),
     verb('userAdd', {

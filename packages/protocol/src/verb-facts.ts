@@ -84,7 +84,8 @@ export const reloadPreview = () =>
       ),
     holders: z
       .array(z.object({ ...pool(), ...holder(), count: z.number() }))
-      .describe('holders of seats in pools that shrink'),
+      .describe('holders of seats in pools that shrink; at most 1000'),
+    holdersLeftOut: z.int().optional(),
     grantsEnding: z.int(),
     lostRules: z
       .array(z.object({ line: z.int(), message: z.string() }))
@@ -107,6 +108,7 @@ export const timelineChange = () =>
         }),
       )
       .describe('the pools whose seats change on any day, as text; at most 1000'),
+    timelinesLeftOut: z.int().optional(),
     losses: z
       .array(z.object({ ...pool(), at: instant(), before: seats(), after: z.number(), text: z.string() }))
       .describe('the first moment at which each feature has fewer seats, earliest first; at most 1000'),
@@ -146,6 +148,8 @@ export const policyPreview = () =>
           change: z.enum(['added', 'removed', 'changed']),
           joins: texts(),
           leaves: texts(),
+          joinCount: z.int().optional().describe('the number of all who join, if `joins` is cut'),
+          leaveCount: z.int().optional().describe('the same for `leaves`'),
         }),
       )
       .describe('who joins and leaves each group'),
@@ -160,7 +164,7 @@ export const policyPreview = () =>
     revision: revision(),
     denied: z
       .array(z.object({ ...holder(), feature: z.string(), code: z.string(), rule: rule(), has: z.number().optional() }))
-      .describe('current holders and waiting users who would be denied'),
+      .describe('current holders and waiting users who would be denied; at most 100'),
     deniedCount: z.int(),
     cautions: z.array(z.string()).describe('sentences about rules that may end checkouts that `denied` does not list'),
     remarks: z

@@ -4,7 +4,7 @@ import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import type { SignInRequest } from '@lic/protocol/internal';
-import type { DenialPage, GrantPage, GroupPage, LicenseFiles, UserPage } from '@lic/protocol/internal/api';
+import type { DenialPage, GrantPage, GroupPage, LicenseFiles, UserPage, VerbResult } from '@lic/protocol/internal/api';
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { OutcomeOf } from './admin-results.ts';
@@ -23,6 +23,7 @@ export interface Answers {
   readonly history: History;
   readonly usage: Usage;
   readonly groups: GroupPage;
+  readonly rules: VerbResult<'rules'>;
   readonly 'usage/curve': UsageCurve;
   readonly 'usage/estimate': Estimate;
   readonly acts: ActPage;

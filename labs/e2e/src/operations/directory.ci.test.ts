@@ -169,7 +169,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     expect((await applied).stdout).toContain('with 50000 members');
     await site.triad.agreed();
     const { rows } = await site.admin({ verb: 'groups', name: 'all' });
-    expect(rows).toMatchObject([{ membersLeftOut: 48_000 }]);
+    expect(rows).toMatchObject([{ membersLeftOut: 45_000 }]);
 
     const path = join(site.triad.directory, 'triad.backup');
     expect((await lic(`backup ${path}`)).code).toBe(0);

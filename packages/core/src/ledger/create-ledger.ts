@@ -10,7 +10,6 @@ import { prepareLastPart } from './apply/policy-part-command.ts';
 import { canRetireSettings } from './apply/settings-commands.ts';
 import { AssignmentPlanner, type QueueViews } from './assignment/assignment-planner.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
-import { viewReturns } from './borrows/early-returns.ts';
 import { decodeCommand } from './commands/command-codec.ts';
 import type {
   InitializeCommand,
@@ -27,21 +26,20 @@ import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { GrantView, NamedSeatView, PoolView } from './contract/views.ts';
 import type { DirectoryViews, Ledger, SettingsViews } from './ledger.ts';
-import { viewUnits } from './meters/meters.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { userKey } from './pools/holders.ts';
-import { viewPool } from './pools/pool-view.ts';
-import { entriesOf, isTaken } from './pools/pools.ts';
+import { entriesOf } from './pools/pools.ts';
 import { locateUser, locationDependencies } from './queries/client-location.ts';
 import { type DryRunViews, dryRunViews } from './queries/dry-runs.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
 import { type OpeningViews, openingViews } from './queries/opening-times.ts';
-import { personalKeyViews } from './queries/personal-key-views.ts';
+import { type PersonalKeySteps, personalKeyViews } from './queries/personal-key-views.ts';
 import { explainPolicy } from './queries/policy-explanation.ts';
 import { previewPolicy } from './queries/policy-report.ts';
+import { type PoolViews, poolViews, shownPools, viewWholePool } from './queries/pool-views.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
-import { viewOverReserved, viewReservations, viewReserved } from './queries/reserved-seats.ts';
+import { viewOverReserved, viewReservations } from './queries/reserved-seats.ts';
 import { seatsAtEnd } from './queries/seats-at-end.ts';
 import { shownDenial } from './queries/shown-denial.ts';
 import { surpluses, surplusGrants } from './queries/surplus.ts';
@@ -60,7 +58,7 @@ import {
   viewQueuedCheckout,
   viewSession,
 } from './state/record-views.ts';
-import type { Grant, Pool } from './state/records.ts';
+import type { Grant } from './state/records.ts';
 import { nextDeadlineMs, rewindTime } from './terms/license-time.ts';
 import { supersededAmong } from './terms/superseded-licenses.ts';
 
@@ -106,7 +104,16 @@ interface Prepared {
 /** Creates an empty ledger. The first command initializes it. */
 export function createLedger(
   options: LedgerOptions,
-): Ledger & DirectoryViews & DryRunViews & HoldingViews & OpeningViews & PersonalKeyViews & QueueViews & SettingsViews {
+): Ledger &
+  DirectoryViews &
+  DryRunViews &
+  HoldingViews &
+  OpeningViews &
+  PersonalKeySteps &
+  PersonalKeyViews &
+  PoolViews &
+  QueueViews &
+  SettingsViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -240,6 +247,7 @@ export function createLedger(
     ...dryRunViews(() => state),
     ...openingViews(() => state),
     ...personalKeyViews(() => state),
+    ...poolViews(() => state),
     administrators: () => sortedAdministrators(state.administrators),
     roleSinceMs: (key) => state.roleSinceMs.get(key),
     administratorBy: (key) => administratorBy(state, key),
@@ -321,18 +329,8 @@ function unknownVersion(version: number, { min, max }: LedgerVersionRange): LicE
   );
 }
 
-function viewPools(state: LedgerState, nowMs = 0): IterableIterator<PoolView> {
-  const removed: Pool[] = [];
-  for (const pool of state.pools.walk()) if (pool.isRemoved && isTaken(pool)) removed.push(pool);
-  return map([...state.licensed, ...removed], (pool) => {
-    const timeMs = Math.max(state.timeMs, nowMs);
-    return Object.assign(
-      viewPool(state, pool, timeMs),
-      viewUnits(state, pool, timeMs),
-      viewReturns(state, pool, timeMs),
-      viewReserved(state, pool),
-    );
-  });
+function viewPools(state: LedgerState, nowMs?: number): IterableIterator<PoolView> {
+  return map(shownPools(state), (pool) => viewWholePool(state, pool, nowMs));
 }
 
 function viewGrants(grants: IterableIterator<Grant>): IterableIterator<GrantView> {

@@ -7,6 +7,18 @@ import { UserNames } from './user-names.ts';
 /** The members of a directory group, by their names after `foldCase`. Undefined if the group has not been read. */
 export type DirectoryLookup = (group: string) => Pick<ReadonlyMap<string, DirectoryMember>, 'get'> | undefined;
 
+/** Finds the directory groups that have a user, so that a lookup need not ask each group. */
+export interface DirectoryIndex {
+  /** Changes whenever the result of `covers` does. */
+  readonly revision: number;
+  /** Whether the group has been read, and `groupsWith` knows its members. */
+  covers(group: string): boolean;
+  /** The groups that have a member with this name after `foldCase`. */
+  groupsWith(key: string): readonly string[];
+}
+
+type Link = readonly [name: string, directory: string];
+
 /** Why the rules of a group apply to a user. */
 export interface UserGroup {
   /** The group of the policy. */
@@ -23,28 +35,38 @@ export interface UserGroup {
 }
 
 const none: readonly never[] = [];
+const emptyIndex: DirectoryIndex = { revision: 0, covers: () => false, groupsWith: () => none };
 
 /**
  * The groups of each user: those that the policy lists, and those from the directory. Directories ignore case, so their
- * members match in any case. A lookup is O(directory groups and patterns of the policy).
+ * members match in any case. A lookup is O(patterns of the policy, and directory groups that the index lacks).
  */
 export class UserGroups {
   /** Each group of the policy that names a directory group, with that name. */
-  readonly links: readonly (readonly [name: string, directory: string])[];
+  readonly links: readonly Link[];
   readonly names: UserNames;
   readonly #listed: NameTable<string>;
   readonly #lookup: DirectoryLookup;
+  readonly #index: DirectoryIndex;
+  /** The positions in `links` of each directory group. */
+  readonly #positions = new Map<string, number[]>();
+  /** The positions of the groups that the index does not cover, as of one of its revisions. */
+  #uncovered: { readonly revision: number; readonly positions: readonly number[] } | undefined;
 
   constructor(
     document: PolicyDocument,
     lookup: DirectoryLookup = () => undefined,
     names = new UserNames(document),
     listed = allSteps(membershipsOf(document, 'groups')),
+    index = emptyIndex,
   ) {
     this.links = Object.entries(document.directoryGroups ?? {});
     this.#listed = listed;
     this.names = names;
     this.#lookup = lookup;
+    this.#index = index;
+    for (const [at, [, directory]] of this.links.entries())
+      this.#positions.set(directory, [...(this.#positions.get(directory) ?? none), at]);
   }
 
   /** The names of the groups that the user is a member of. */
@@ -68,7 +90,8 @@ export class UserGroups {
   /** The groups of `listing`, and the directory groups that have one of the keys. */
   #groups(listing: readonly string[], keys: readonly string[]): readonly UserGroup[] {
     const found: UserGroup[] = listing.map((name) => ({ name }));
-    for (const [name, directory] of this.links) {
+    for (const at of this.#candidates(keys)) {
+      const [name, directory] = this.links[at]!;
       const members = this.#lookup(directory);
       let member: DirectoryMember | undefined;
       for (const key of keys) member ??= members?.get(key);
@@ -78,5 +101,19 @@ export class UserGroups {
       found.push({ name, directory, ...(through && { through }), ...(onlyExcludes && { onlyExcludes }) });
     }
     return found;
+  }
+
+  /** The positions of the links whose groups may have one of the keys, or have not been read, in ascending order. */
+  #candidates(keys: readonly string[]): readonly number[] {
+    const index = this.#index;
+    if (this.#uncovered?.revision !== index.revision) {
+      const positions = this.links.flatMap(([, directory], at) => (index.covers(directory) ? none : at));
+      this.#uncovered = { revision: index.revision, positions };
+    }
+    const { positions } = this.#uncovered;
+    const found: number[] = [];
+    for (const key of keys)
+      for (const directory of index.groupsWith(key)) found.push(...(this.#positions.get(directory) ?? none));
+    return found.length === 0 ? positions : [...new Set([...positions, ...found])].sort((a, b) => a - b);
   }
 }

@@ -5,4 +5,4 @@ export { issueKeys, type KeyTerms, type NewKey, prepareKeys } from './users/issu
 export { keysCsv } from './users/keys-csv.ts';
 export { findLeavers, removeUsers } from './users/remove-users.ts';
 export { readStaffList } from './users/staff-list.ts';
-export type { AskUsers } from './users/user-requests.ts';
+export { type AskUsers, allUserKeys } from './users/user-requests.ts';

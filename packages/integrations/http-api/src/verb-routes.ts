@@ -47,6 +47,7 @@ const queryPaths: { readonly [Name in Verb['verb']]?: string } = {
   userHistory: '/api/v1/usage/user',
   statement: '/api/v1/statement',
   groups: '/api/v1/groups',
+  rules: '/api/v1/rules',
   acts: '/api/v1/acts',
 };
 

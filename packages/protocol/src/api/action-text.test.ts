@@ -43,7 +43,7 @@ it('says that an action was refused, in place of the record of the refusal', () 
     { n: 5, verb: 'policyApply', about: '' },
     { n: 7, verb: 'refused', about: 'n: 5, code: POLICY_CHANGED' },
   ];
-  expect(describeActions(actions).map(({ text }) => text)).toEqual([
+  expect([...describeActions(actions)].map(({ text }) => text)).toEqual([
     'applied a policy',
     'tried to apply a policy (refused: POLICY_CHANGED)',
   ]);

@@ -168,20 +168,20 @@ export function actionText({
 }
 
 /** Adds the sentences to actions, and turns the records of refusals into the field `refused` of their actions. */
-export function describeActions<One extends Action>(
+export function* describeActions<One extends Action>(
   actions: readonly One[],
-): (One & { text: string; refused?: string })[] {
+): Generator<One & { text: string; refused?: string }> {
   const codes = new Map<number, string | undefined>();
   for (const { verb, about, fields } of actions) {
     if (verb !== refusedVerb) continue;
     const { n, code } = textsOf(fields ?? parseActionSummary(verb, about));
     codes.set(Number(n), code);
   }
-  return actions.flatMap((action) => {
+  for (const action of actions) {
+    if (action.verb === refusedVerb) continue;
     const refused = action.verb === forbiddenVerb ? 'FORBIDDEN' : codes.get(action.n);
-    if (action.verb === refusedVerb) return [];
-    return { ...action, ...(refused !== undefined && { refused }), text: actionText({ ...action, refused }) };
-  });
+    yield { ...action, ...(refused !== undefined && { refused }), text: actionText({ ...action, refused }) };
+  }
 }
 
 function textsOf(fields: ActionFields): Texts {

@@ -181,7 +181,11 @@ export const actPageSchema = pageOf(
     text: z.string().optional().describe("a sentence, such as `revoked ann's seat of cad`"),
     refused: z.string().optional().describe('the error code, if the request was rejected'),
   }),
-);
+).extend({
+  isCut: z.literal(true).optional().describe('older actions were not searched; `lic report --acts` lists all'),
+});
+
+export const rulePageSchema = pageOf(z.object({ line: z.int(), feature: z.string(), text: z.string() }));
 
 export const groupPageSchema = pageOf(
   z.object({
@@ -192,11 +196,14 @@ export const groupPageSchema = pageOf(
       z.object({
         name: z.string(),
         holds: z.array(z.string()).describe('features'),
+        holdsLeftOut: z.int().optional().describe('the number of features that are not listed'),
         through: z.string().optional().describe('the nested group that lists the user'),
       }),
     ),
-    membersLeftOut: z.int().optional().describe('directory members who hold no seats and are omitted from the list'),
+    membersLeftOut: z.int().optional().describe('the number of members who are not listed'),
+    holders: z.int().optional().describe('with `membersLeftOut`: the number of all members who hold seats'),
     rules: z.array(z.object({ line: z.int(), text: z.string() })).describe('the rules that refer to the group'),
+    rulesLeftOut: z.int().optional().describe('the number of rules that are not listed'),
   }),
 );
 
@@ -210,6 +217,7 @@ export const historySchema = z.object({
       peaks: z.array(z.int()).describe('the most seats in use in each step; the last step is the current one'),
     }),
   ),
+  poolsLeftOut: z.int().optional().describe('without `feature`: the number of pools that are not listed'),
 });
 
 export type Caller = z.infer<typeof callerSchema>;

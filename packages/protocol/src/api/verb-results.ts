@@ -17,6 +17,7 @@ import {
   poolPageSchema,
   queuePageSchema,
   recoveryPreviewSchema,
+  rulePageSchema,
   userPageSchema,
 } from './rows.ts';
 import { siteSchema } from './site.ts';
@@ -58,6 +59,7 @@ export const verbResults = {
   userHistory: userHistorySchema,
   statement: statementSchema(),
   groups: groupPageSchema,
+  rules: rulePageSchema,
   acts: actPageSchema,
 } satisfies Record<AdminRequest['verb'], z.ZodType>;
 

@@ -5,7 +5,9 @@ import { plural } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
 import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
 import type { OutcomeOf, UserVerbs, VerbContext } from '../admin/verbs/verbs.ts';
+import { inQuerySlices } from '../options/query-slices.ts';
 import type { ServerHost } from '../options/server-host.ts';
+import { keyPage } from './key-page.ts';
 
 type Issuer = NonNullable<ServerHost['personalKeys']>;
 type RequestOf<Name> = Extract<ControlRequest, { verb: Name }>;
@@ -32,11 +34,16 @@ function credentialOf({ ledger }: VerbContext, account: string): string {
   return isUsed ? own.key : licenseKeyCredential;
 }
 
-async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>): Promise<OutcomeOf<'userKeys'>> {
+async function userKeys(context: VerbContext, { names, after }: RequestOf<'userKeys'>): Promise<OutcomeOf<'userKeys'>> {
   const keys = personalKeysIn(context);
   await context.consensus.readBarrier();
-  const found = names === undefined ? keys.personalKeys() : keysOfNames(keys, names);
-  const holdings = keys.holdingsOfUsers(found.map(({ name }) => name));
+  const page =
+    names === undefined ? await inQuerySlices(context, keyPage(context.ledger.walkPersonalKeys(), after)) : undefined;
+  const found = page?.keys ?? keysOfNames(keys, names ?? []);
+  const holdings = await holdingsOf(
+    context,
+    found.map(({ name }) => name),
+  );
   const nowMs = context.clock.stampMs();
   const users = found.map(({ name, isJob, isService, sinceMs, untilMs }) => ({
     name,
@@ -49,8 +56,25 @@ async function userKeys(context: VerbContext, { names }: RequestOf<'userKeys'>):
     seats: holdings.get(name)!.seats,
   }));
   const isRequired = keys.requiresPersonalKeys();
-  const message = `${keysText(users.length)}.${isRequired ? ' The license key cannot check out seats.' : ''}`;
-  return { message, result: { users, isRequired } };
+  const next = page?.hasMore === true ? users.at(-1)?.name : undefined;
+  const message = `${keysText(page?.total ?? users.length)}${next === undefined ? '' : `, of which ${users.length} are listed`}.${isRequired ? ' The license key cannot check out seats.' : ''}`;
+  return { message, result: { users, isRequired, ...(next !== undefined && { next }) } };
+}
+
+function holdingsOf(context: VerbContext, names: readonly string[]): Promise<ReadonlyMap<string, UserHoldings>> {
+  return inQuerySlices(context, context.ledger.holdingsInSteps(names));
+}
+
+function validKeyCount(context: VerbContext): Promise<number> {
+  function* count(): Generator<void, number> {
+    let valid = 0;
+    for (const { standing } of context.ledger.walkPersonalKeys()) {
+      if (standing === 'valid') valid++;
+      yield;
+    }
+    return valid;
+  }
+  return inQuerySlices(context, count());
 }
 
 async function userAdd(
@@ -114,19 +138,19 @@ async function userRemove(
   const unknown = found.filter(({ held }) => !held.some(isRemoved)).map(({ name }) => name);
   await keepAtHost(issuer);
   // Equal names share one object.
-  const holdings = [...new Set(keys.holdingsOfUsers(removed).values())];
+  const holdings = [...new Set((await holdingsOf(context, removed)).values())];
   return {
     message: `Removed ${keysText(removed.length)}.`,
     result: { removed, unknown, ...remainderOf(holdings), isRequired: keys.requiresPersonalKeys() },
   };
 }
 
-function previewRemoval(context: VerbContext, names: readonly string[]): OutcomeOf<'userRemove'> {
+async function previewRemoval(context: VerbContext, names: readonly string[]): Promise<OutcomeOf<'userRemove'>> {
   const keys = personalKeysIn(context);
   const { removed, grantsEnding, queuedDenied } = context.ledger.previewKeyRemoval(names);
   const removedNames = new Set(removed);
   const unknown = names.filter((name) => !keys.personalKeysOf(name).some((held) => removedNames.has(held.name)));
-  const { grants, ...others } = remainderOf([...new Set(keys.holdingsOfUsers(removed).values())]);
+  const { grants, ...others } = remainderOf([...new Set((await holdingsOf(context, removed)).values())]);
   const endingIds = new Set(grantsEnding);
   return {
     message: `This would remove ${keysText(removed.length)}.`,
@@ -141,10 +165,8 @@ function previewRemoval(context: VerbContext, names: readonly string[]): Outcome
   };
 }
 
-function requirementPreview(context: VerbContext): string {
-  const valid = personalKeysIn(context)
-    .personalKeys()
-    .filter(({ standing }) => standing === 'valid').length;
+async function requirementPreview(context: VerbContext): Promise<string> {
+  const valid = await validKeyCount(context);
   const queued = plural(context.ledger.queuedWithLicenseKey(), 'queued checkout');
   const who =
     valid === 0
@@ -158,10 +180,10 @@ async function userRequire(
   { isRequired, dryRun }: RequestOf<'userRequire'>,
   issuer: Issuer,
 ): Promise<OutcomeOf<'userRequire'>> {
-  const keys = personalKeysIn(context);
+  personalKeysIn(context);
   if (dryRun === true) {
     const message = isRequired
-      ? requirementPreview(context)
+      ? await requirementPreview(context)
       : 'Anyone who knows the license key will be able to check out seats under any name, including people who have left.';
     return { message, result: { isRequired } };
   }
@@ -172,7 +194,7 @@ async function userRequire(
       message: 'Anyone with the license key can now check out seats under any user name.',
       result: { isRequired },
     };
-  const hasValidKey = keys.personalKeys().some(({ standing }) => standing === 'valid');
+  const hasValidKey = (await validKeyCount(context)) > 0;
   const caution = hasValidKey ? '' : ' No user has a valid personal key, so all new checkouts will be denied.';
   return {
     message: `The license key can no longer check out seats. Existing checkouts and administration are not affected.${caution}`,

@@ -1,7 +1,6 @@
 import { timeStepsVersion, wordedRefusal } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { areSeatsHeld } from '../cluster/clock/held-seats.ts';
 import { clockRules } from '../cluster/clock/license-time.ts';
 import type { VerifiedLicense } from '../cluster/license/license-service.ts';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
@@ -133,7 +132,7 @@ export class Waking {
     const { ledgerVersion, licenseTimeMs } = ledger.summary();
     if (ledgerVersion < timeStepsVersion || licenseTimeMs >= toMs) return;
     // Without held seats, a short downtime changes no figure.
-    if (toMs - fromMs <= clockRules.stepMsMin && !areSeatsHeld(ledger)) return;
+    if (toMs - fromMs <= clockRules.stepMsMin && !ledger.areSeatsHeld()) return;
     await this.#passDeadlines(fromMs);
     // No other command says that the time until the gap has passed normally.
     if (ledger.summary().licenseTimeMs < fromMs) await propose({ kind: 'tick' });

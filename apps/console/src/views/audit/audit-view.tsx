@@ -37,7 +37,7 @@ export function AuditView() {
     <Restricted needs="viewer" to="see the audit trail">
       <Card
         title="Administrative actions"
-        note="From the usage record, newest first"
+        note="The last 10,000 in the usage record, newest first"
         aside={<SearchField label="Filter actions" />}
       >
         <ServerTable

@@ -1,3 +1,4 @@
+import type { Endpoint } from '../../api/endpoint.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { Loaded } from '../../parts/loaded.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -23,18 +24,26 @@ const columns: readonly Column<Rule>[] = [
   { title: 'Line', kind: 'number', cell: ({ line }) => line },
 ];
 
+const pageRows = 1_000;
+
+async function allRules(endpoint: Endpoint, feature: readonly string[], signal: AbortSignal): Promise<readonly Rule[]> {
+  const rules: Rule[] = [];
+  for (;;) {
+    const { rows, total } = await endpoint.get('rules', { feature, offset: rules.length, limit: pageRows }, signal);
+    rules.push(...rows);
+    if (rows.length === 0 || rules.length >= total) return rules;
+  }
+}
+
 /** The policy's rules for these features, and then those for every feature. */
 export function FeatureRules({ features }: { readonly features: readonly string[] }) {
-  const answer = useAnswer(
-    'rules',
-    async (endpoint, signal) => (await endpoint.admin({ verb: 'policyShow' }, signal)).result,
-  );
+  const answer = useAnswer(features.join(), (endpoint, signal) => allRules(endpoint, [...new Set(features)], signal));
   return (
     <Loaded answer={answer}>
-      {({ rules = [] }) => {
+      {(rules) => {
         const rows = [...new Set([...features, '*'])].flatMap((feature) =>
           rules
-            .filter(({ text }) => text.startsWith(`${feature}: `))
+            .filter((rule) => rule.feature === feature)
             .map(({ line, text }) => ({ line, feature, text: text.slice(feature.length + 2) })),
         );
         return (

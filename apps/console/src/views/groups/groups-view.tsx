@@ -15,7 +15,8 @@ type Member = Group['members'][number];
 
 const rulesShownMax = 3;
 const sizeOf = ({ members, membersLeftOut = 0 }: Group): number => members.length + membersLeftOut;
-const holdersOf = ({ members }: Group): number => members.filter(({ holds }) => holds.length > 0).length;
+const holdersOf = ({ members, holders }: Group): number =>
+  holders ?? members.filter(({ holds }) => holds.length > 0).length;
 
 const groupColumns: readonly Column<Group>[] = [
   {
@@ -36,10 +37,11 @@ const groupColumns: readonly Column<Group>[] = [
   {
     title: 'Rules',
     kind: 'prose',
-    cell: ({ rules }) => {
-      if (rules.length === 0) return <span class="muted">None</span>;
+    cell: ({ rules, rulesLeftOut = 0 }) => {
+      const count = rules.length + rulesLeftOut;
+      if (count === 0) return <span class="muted">None</span>;
       const shown = rules.slice(0, rulesShownMax).map(({ text }) => text);
-      const more = rules.length > shown.length ? [`and ${rules.length - shown.length} more`] : [];
+      const more = count > shown.length ? [`and ${count - shown.length} more`] : [];
       return <Name text={[...shown, ...more].join('; ')} />;
     },
   },
@@ -49,13 +51,17 @@ const heldColumn: Column<Member> = {
   title: 'Checked out',
   kind: 'prose',
   sortBy: ({ holds }) => holds[0],
-  cell: ({ holds }) =>
-    holds.map((feature, index) => (
-      <Fragment key={feature}>
-        {index > 0 && '· '}
-        <Feature feature={feature} />{' '}
-      </Fragment>
-    )),
+  cell: ({ holds, holdsLeftOut }) => (
+    <>
+      {holds.map((feature, index) => (
+        <Fragment key={feature}>
+          {index > 0 && '· '}
+          <Feature feature={feature} />{' '}
+        </Fragment>
+      ))}
+      {holdsLeftOut !== undefined && `and ${numberText(holdsLeftOut)} more`}
+    </>
+  ),
 };
 const throughColumn: Column<Member> = {
   title: 'Nested group',
@@ -117,7 +123,7 @@ function OneGroup({ name }: { readonly name: string }) {
 }
 
 function GroupCard({ group }: { readonly group: Group }) {
-  const { kind, name, directory, members, membersLeftOut, rules } = group;
+  const { kind, name, directory, members, membersLeftOut, rules, rulesLeftOut } = group;
   return (
     <Card
       title={plain(kind === 'group' ? name : `${name} (hosts)`)}
@@ -142,12 +148,15 @@ function GroupCard({ group }: { readonly group: Group }) {
           ))}
         </ul>
       )}
+      {rulesLeftOut !== undefined && <p class="muted">Not listed: {countText(rulesLeftOut, 'rule')}.</p>}
       <h3>Members</h3>
       {directory !== undefined && (
         <p class="muted">
           From the directory group <Name text={directory} />.
-          {membersLeftOut !== undefined && ` Not listed: ${countText(membersLeftOut, 'member')} without a seat.`}
         </p>
+      )}
+      {membersLeftOut !== undefined && (
+        <p class="muted">Not listed: {countText(membersLeftOut, 'member')}. Those without seats are left out first.</p>
       )}
       <Table
         label={plain(`Members of ${name}`)}

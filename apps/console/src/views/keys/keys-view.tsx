@@ -1,4 +1,5 @@
 import { foldCase } from '@lic/core/internal';
+import { allUserKeys } from '@lic/http-api/internal/users';
 import { useMemo } from 'preact/hooks';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
@@ -52,7 +53,8 @@ const actionColumn: Column<KeyOwner> = {
 export function KeysView() {
   const answer = useAnswer(
     String(keyActions.value),
-    async (endpoint, signal) => (await endpoint.admin({ verb: 'userKeys' }, signal)).result,
+    (endpoint, signal) =>
+      allUserKeys(async (request) => (await endpoint.admin<(typeof request)['verb']>(request, signal)).result),
     { isLive: false, refreshMs },
   );
   return (

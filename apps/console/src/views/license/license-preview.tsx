@@ -80,6 +80,9 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
         columns={timelineColumns}
         empty="No seat counts change at any time."
       />
+      {preview.timelinesLeftOut !== undefined && (
+        <p class="muted">Not listed: {countText(preview.timelinesLeftOut, 'feature')}.</p>
+      )}
       <h3>Seats that change today</h3>
       <Table
         label="Changed features"
@@ -91,6 +94,9 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
         <>
           <h3>Holders of reduced or removed features</h3>
           <Table label="Affected holders" rows={holders} columns={holderColumns} limit={5} empty="" />
+          {preview.holdersLeftOut !== undefined && (
+            <p class="muted">Not listed: {countText(preview.holdersLeftOut, 'holder')}.</p>
+          )}
         </>
       )}
     </>

@@ -23,10 +23,15 @@ const columns: readonly Column<PolicyPreview['denied'][number]>[] = [
   },
 ];
 
+function namesText(names: readonly string[], count = names.length): string {
+  const more = count > names.length ? ` and ${count - names.length} more` : '';
+  return count === 0 ? '–' : `${names.join(', ')}${more}`;
+}
+
 const groupColumns: readonly Column<PolicyPreview['groups'][number]>[] = [
   { title: 'Group', cell: ({ kind, name }) => <Name text={kind === 'group' ? name : `${name} (hosts)`} /> },
-  { title: 'Joins', kind: 'prose', cell: ({ joins }) => <Name text={joins.join(', ') || '–'} /> },
-  { title: 'Leaves', kind: 'prose', cell: ({ leaves }) => <Name text={leaves.join(', ') || '–'} /> },
+  { title: 'Joins', kind: 'prose', cell: ({ joins, joinCount }) => <Name text={namesText(joins, joinCount)} /> },
+  { title: 'Leaves', kind: 'prose', cell: ({ leaves, leaveCount }) => <Name text={namesText(leaves, leaveCount)} /> },
 ];
 
 /** The preview of a policy, as `lic policy check` prints it. */

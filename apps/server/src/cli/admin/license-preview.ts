@@ -1,3 +1,4 @@
+import { plural } from '@lic/interfaces/internal';
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
 import { plain, print, printTable, style } from '../../output/print.ts';
@@ -42,7 +43,8 @@ function showLostRules({ lostRules = [], lostRuleCount = lostRules.length }: Pre
   print('After you change the licenses, update the policy with `lic policy apply FILE`.');
 }
 
-function showSeats({ pools, holders, added, replaced, removed, endChanges, timelines }: Preview): void {
+function showSeats(preview: Preview): void {
+  const { pools, holders, holdersLeftOut, added, replaced, removed, endChanges, timelines, timelinesLeftOut } = preview;
   for (const [what, list] of Object.entries({ added, replaced, removed }))
     if (list.length > 0) print(`Licenses ${what}: ${plain(list.join(', '))}`);
   for (const { features, before, after, isEarlier } of endChanges) {
@@ -50,6 +52,8 @@ function showSeats({ pools, holders, added, replaced, removed, endChanges, timel
     print(`${isEarlier ? style('yellow', change) : change}: ${listText(features)}`);
   }
   showTimelines(timelines);
+  if (timelinesLeftOut !== undefined)
+    print(`Seats over time are not shown for ${plural(timelinesLeftOut, 'more feature')}.`);
   if (pools.length === 0) {
     print(`${timelines.length > 0 ? '\n' : ''}Today's seat counts do not change.`);
     return;
@@ -68,6 +72,7 @@ function showSeats({ pools, holders, added, replaced, removed, endChanges, timel
   );
   for (const { feature, version, user, host, count } of holders)
     print(`  ${plain(user)}@${plain(host)} holds ${count} of ${plain(feature)} ${plain(version)}`);
+  if (holdersLeftOut !== undefined) print(`  and ${plural(holdersLeftOut, 'more holder')}`);
 }
 
 /** Features that change in the same way share an entry. Permanent seats need none: the table of pools has them. */

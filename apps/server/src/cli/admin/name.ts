@@ -1,37 +1,48 @@
+import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, admin } from './admin.ts';
+import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
 
 /** Options of `lic name`. */
 export type NameOptions = AdminOptions & { readonly free?: string; readonly version?: string };
 
-interface SeatFacts {
-  readonly feature: string;
-  readonly version: string;
-  readonly user: string;
-  readonly since: string;
-  readonly isFree?: boolean;
-}
+type Seats = VerbResult<'names'>;
 
 /** `lic name [FEATURE [USER]]`: lists the owners of named seats. With a user or `--free`, it changes an owner. */
 export function name(feature: string | undefined, user: string | undefined, options: NameOptions): Promise<number> {
   const { free, version, ...rest } = options;
   if (user === undefined && free === undefined) {
     if (version !== undefined) throw usageError('--version requires a user. Use lic name FEATURE USER --version V.');
-    return admin({ verb: 'names', ...(feature === undefined ? {} : { feature }) }, rest, showSeats);
+    return administering(rest, async (ask) => {
+      const answer = await allSeats(ask, feature);
+      printAnswer(answer, rest, () => showSeats(answer.result));
+      return 0;
+    });
   }
   if (feature === undefined) throw usageError('--free requires a feature. Use lic name FEATURE --free USER.');
   const asked = { ...(user && { user }), ...(free && { free }), ...(version && { version }) };
   return admin({ verb: 'name', feature, ...asked }, rest);
 }
 
-function showSeats({ seats, cut }: Readonly<Record<string, unknown>>): void {
-  if (!Array.isArray(seats) || seats.length === 0) return;
+/** Fetches all pages. An older server has no `total`, and lists only its first page. */
+async function allSeats(ask: Ask, feature: string | undefined): Promise<{ message: string; result: Seats }> {
+  const seats: Seats['seats'][number][] = [];
+  for (;;) {
+    const offset = seats.length > 0 && { offset: seats.length };
+    const { message, result } = await ask({ verb: 'names', ...(feature !== undefined && { feature }), ...offset });
+    const page = verbResults.names.parse(result);
+    seats.push(...page.seats);
+    if (!page.cut || page.total === undefined) return { message, result: { seats, cut: page.cut } };
+  }
+}
+
+function showSeats({ seats, cut }: Seats): void {
+  if (seats.length === 0) return;
   print('');
   printTable(
     ['FEATURE', 'VERSION', 'USER', 'SINCE', ''],
-    (seats as SeatFacts[]).map(({ feature, version, user, since, isFree }) => [
+    seats.map(({ feature, version, user, since, isFree }) => [
       feature,
       version,
       plain(user),
@@ -39,5 +50,5 @@ function showSeats({ seats, cut }: Readonly<Record<string, unknown>>): void {
       isFree === true ? style('yellow', 'free') : '',
     ]),
   );
-  if (cut === true) print(style('dim', `… only the first ${seats.length} are shown`));
+  if (cut) print(style('dim', `… only the first ${seats.length} are shown`));
 }

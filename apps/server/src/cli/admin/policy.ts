@@ -65,7 +65,10 @@ export async function applyPolicy(
 
 /** `lic policy show`. */
 export function showPolicy(options: AdminOptions): Promise<number> {
-  return admin({ verb: 'policyShow' }, options, showLines);
+  // The `lines` of a long policy are cut, but its text is whole.
+  return admin({ verb: 'policyShow' }, options, ({ text }) => {
+    if (typeof text === 'string') showLines({ lines: text.split('\n') });
+  });
 }
 
 /** `lic policy explain USER FEATURE`. */

@@ -75,7 +75,7 @@ export async function reportActions(paths: readonly string[], options: Selection
     records.end();
     return { acts: found, verdict: checked };
   });
-  const described = describeActions(acts);
+  const described = [...describeActions(acts)];
   if (options.json === true) print(JSON.stringify({ acts: described, record: verdictJson(verdict) }));
   else showActions(described);
   warnIfNotValid(verdict);

@@ -1,8 +1,10 @@
 import { parseBySchema } from '@lic/core/internal';
+import type { Query } from '@lic/protocol';
+import type { QueuePage } from '@lic/protocol/api';
 import { queryLimits } from '@lic/protocol/internal';
-import { denialPageSchema, grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
-import { print, style } from '../../output/print.ts';
-import { type AdminOptions, administering } from '../admin/admin.ts';
+import { denialPageSchema, type GrantPage, grantPageSchema, queuePageSchema } from '@lic/protocol/internal/api';
+import { print } from '../../output/print.ts';
+import { type AdminOptions, type Ask, administering } from '../admin/admin.ts';
 import { printDenials, printGrants, printQueue } from './request-tables.ts';
 
 interface Page<Row> {
@@ -13,11 +15,11 @@ interface Page<Row> {
 /** `lic status --find WORDS`: searches the grants, the queues and the latest denials. Exit code 1: nothing matches. */
 export function findRequests(words: string, options: AdminOptions): Promise<number> {
   return administering(options, async (ask) => {
-    const search = async (verb: 'grants' | 'queue' | 'denials'): Promise<unknown> =>
-      (await ask({ verb, q: words, limit: queryLimits.rowsMax })).result;
-    const grants = parseBySchema(grantPageSchema, await search('grants'));
-    const queue = parseBySchema(queuePageSchema, await search('queue'));
-    const denials = parseBySchema(denialPageSchema, await search('denials'));
+    const search = { q: words, limit: queryLimits.rowsMax };
+    const grants = await allGrants(ask, search);
+    const queue = await allWaiting(ask, search);
+    // A server remembers only as many denials as fit a page.
+    const denials = parseBySchema(denialPageSchema, (await ask({ verb: 'denials', ...search })).result);
     const total = grants.total + queue.total + denials.total;
     if (options.json === true) print(JSON.stringify({ ok: true, grants, queue, denials }));
     else if (total === 0) {
@@ -33,9 +35,30 @@ export function findRequests(words: string, options: AdminOptions): Promise<numb
   });
 }
 
+type Search = Pick<Query<'queue'>, 'q' | 'limit'>;
+
+async function allGrants(ask: Ask, search: Search): Promise<GrantPage> {
+  const rows: GrantPage['rows'] = [];
+  for (let after: string | undefined; ; ) {
+    const { result } = await ask({ verb: 'grants', ...search, ...(after && { after }) });
+    const { next, ...page } = parseBySchema(grantPageSchema, result);
+    rows.push(...page.rows);
+    if (next === undefined) return { ...page, rows, total: rows.length };
+    after = next;
+  }
+}
+
+async function allWaiting(ask: Ask, search: Search): Promise<QueuePage> {
+  const rows: QueuePage['rows'] = [];
+  for (;;) {
+    const page = parseBySchema(queuePageSchema, (await ask({ verb: 'queue', ...search, offset: rows.length })).result);
+    rows.push(...page.rows);
+    if (page.rows.length === 0 || rows.length >= page.total) return { rows, total: rows.length };
+  }
+}
+
 function printPage<Row>({ rows, total }: Page<Row>, printRows: (rows: Row[]) => void): void {
   if (total === 0) return;
   print('');
   printRows(rows);
-  if (total > rows.length) print(style('dim', `… only the first ${rows.length} are shown`));
 }

@@ -32,8 +32,8 @@ export function applyMembers(state: LedgerState, command: MembersCommand): Ledge
   const isRead = isUnread !== true && (group.isRead || isLast === true);
   const becomesRead = isRead && !group.isRead;
   const change = () => {
-    for (const [key, member] of changes) group.set(key, member);
-    group.isRead = isRead;
+    for (const [key, member] of changes) state.directory.setMember(name, key, member);
+    state.directory.setRead(name, isRead);
   };
   const isInForce = state.policy !== undefined && state.userGroups?.links.some(([, one]) => one === name) === true;
   if (isInForce && isRead !== group.isRead) recounting(state, () => true, change);
@@ -48,7 +48,7 @@ export function applyMembers(state: LedgerState, command: MembersCommand): Ledge
 export function dropUnnamedGroups({ directory, events }: LedgerState, { directoryGroups = {} }: PolicyDocument): void {
   const named = new Set(Object.values(directoryGroups));
   for (const group of [...directory.byName.keys()].filter((name) => !named.has(name)).sort()) {
-    directory.byName.delete(group);
+    directory.delete(group);
     events.push({ kind: 'membersDropped', group });
   }
 }

@@ -92,7 +92,10 @@ export function locationDependencies(
   const pools = [...new Set(sources.map(({ pool }) => pool.featureName))];
   const rules =
     code === undefined
-      ? [feature, ...pools].flatMap((name) => [...rulesOf(policy, name, 'exclude'), ...rulesOf(policy, name, 'max')])
+      ? [...new Set([feature, ...pools])].flatMap((name) => [
+          ...rulesOf(policy, name, 'exclude'),
+          ...rulesOf(policy, name, 'max'),
+        ])
       : liftingRules(policy, { feature, pools, asker, code });
   // A seat that the host shares already does not count against a limit again.
   const isSharedByHost = sources.some(({ pool }) => pool.sharedBy.includes('host') && pool.holders.size > 0);

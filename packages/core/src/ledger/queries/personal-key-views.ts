@@ -1,3 +1,4 @@
+import { allSteps } from '../../steps/all-steps.ts';
 import type { PersonalKeyView, PersonalKeyViews, UserHoldings } from '../contract/personal-keys.ts';
 import type { GrantView, NamedSeatView } from '../contract/views.ts';
 import { identityOf } from '../state/holder-identity.ts';
@@ -6,8 +7,16 @@ import { type StoredKey, standingOf } from '../state/personal-key-table.ts';
 import { viewBorrow, viewGrant, viewNamedSeat } from '../state/record-views.ts';
 import { seatsAsked } from '../state/records.ts';
 
+/** Views of personal keys for a server, which must not block. Commands may be applied between the steps. */
+export interface PersonalKeySteps {
+  /** Like `personalKeys`, but lazily and unsorted. */
+  walkPersonalKeys(): Iterable<PersonalKeyView>;
+  /** Like `holdingsOfUsers`, with one record in each step. */
+  holdingsInSteps(names: readonly string[]): Generator<void, ReadonlyMap<string, UserHoldings>>;
+}
+
 /** @param state Returns the present state, which a restored snapshot replaces. */
-export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
+export function personalKeyViews(state: () => LedgerState): PersonalKeyViews & PersonalKeySteps {
   const table = () => state().personalKeys;
   const view = (stored: StoredKey): PersonalKeyView => {
     const { name, key, isJob, untilMs, sinceMs } = stored;
@@ -22,6 +31,9 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
   };
   return {
     personalKeys: () => [...table().current.values()].map(view).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    *walkPersonalKeys() {
+      for (const stored of table().current.values()) yield view(stored);
+    },
     formerPersonalKeys: () => [...table().former.values()].map(view),
     personalKeyBy(key) {
       const stored = table().get(key);
@@ -30,7 +42,8 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
     personalKeysOf: (name) => table().of(name).map(view),
     requiresPersonalKeys: () => table().isRequired,
     canonicalUser: (name) => table().canonical(name),
-    holdingsOfUsers: (names) => holdingsOfUsers(state(), names),
+    holdingsOfUsers: (names) => allSteps(holdingsOfUsers(state(), names)),
+    holdingsInSteps: (names) => holdingsOfUsers(state(), names),
   };
 }
 
@@ -41,10 +54,19 @@ interface Tally {
   readonly namedSeats: NamedSeatView[];
 }
 
-function holdingsOfUsers(state: LedgerState, names: readonly string[]): ReadonlyMap<string, UserHoldings> {
+function* holdingsOfUsers(
+  state: LedgerState,
+  names: readonly string[],
+): Generator<void, ReadonlyMap<string, UserHoldings>> {
   const found = new Map<string, Tally>();
-  for (const name of names)
-    found.set(state.personalKeys.canonical(name), { seats: 0, activeGrants: [], borrows: [], namedSeats: [] });
+  const byName = new Map<string, Tally>();
+  for (const name of names) {
+    yield;
+    const key = state.personalKeys.canonical(name);
+    const tally = found.get(key) ?? { seats: 0, activeGrants: [], borrows: [], namedSeats: [] };
+    found.set(key, tally);
+    byName.set(name, tally);
+  }
   const heldBy = (user: string) => found.get(state.personalKeys.canonical(user));
   for (const grant of state.grants.walk()) {
     for (const held of new Set([heldBy(identityOf(grant).user), heldBy(grant.session.user)])) {
@@ -52,13 +74,19 @@ function holdingsOfUsers(state: LedgerState, names: readonly string[]): Readonly
       held.seats += seatsAsked(grant);
       if (grant.endingReason === undefined) held.activeGrants.push(viewGrant(grant));
     }
+    yield;
   }
   for (const borrow of state.borrows.walk()) {
     const held = heldBy(borrow.user);
-    if (held === undefined) continue;
-    held.seats += seatsAsked(borrow);
-    held.borrows.push(viewBorrow(borrow));
+    if (held !== undefined) {
+      held.seats += seatsAsked(borrow);
+      held.borrows.push(viewBorrow(borrow));
+    }
+    yield;
   }
-  for (const seat of state.namedSeats.walk()) if (!seat.isFree) heldBy(seat.user)?.namedSeats.push(viewNamedSeat(seat));
-  return new Map(names.map((name) => [name, heldBy(name)!]));
+  for (const seat of state.namedSeats.walk()) {
+    if (!seat.isFree) heldBy(seat.user)?.namedSeats.push(viewNamedSeat(seat));
+    yield;
+  }
+  return byName;
 }

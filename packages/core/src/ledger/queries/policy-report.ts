@@ -1,7 +1,7 @@
 import { type Asker, type PolicyDocument, type RuleView, ruleText, viewRule } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex } from '../../policy/policy-index.ts';
-import { type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
+import { type DirectoryIndex, type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { askerOf } from '../policy/access.ts';
@@ -51,6 +51,7 @@ export function* previewPolicy(
       (name) => supposed?.(name) ?? state.directory.lookup(name),
       state.userNamesOf(document),
       yield* membershipsOf(document, 'groups'),
+      indexWithout(state.directory, supposed),
     );
     const hosts = yield* membershipsOf(document, 'hostGroups');
     const scan = new PolicyScan(new PolicyIndex(document, groups, hosts));
@@ -67,6 +68,17 @@ export function* previewPolicy(
   } finally {
     view.close();
   }
+}
+
+/** The ledger's index does not know the supposed members. */
+function indexWithout(index: DirectoryIndex, supposed: DirectoryLookup | undefined): DirectoryIndex {
+  return {
+    get revision() {
+      return index.revision;
+    },
+    covers: (group) => supposed?.(group) === undefined && index.covers(group),
+    groupsWith: (key) => index.groupsWith(key),
+  };
 }
 
 /** Evaluates a policy for one grant, borrow or queued checkout at a time, and collects the denials. */
@@ -153,9 +165,11 @@ function* changesOf(
   yield;
   const groupsOf = (one?: PolicyDocument) =>
     JSON.stringify([one?.groups ?? {}, one?.hostGroups ?? {}, one?.directoryGroups]);
+  const oldGroups = groupsOf(before);
+  yield;
   return {
     added: next.filter((text) => !oldSet.has(text)),
     removed: old.filter((text) => !nextSet.has(text)),
-    areGroupsChanged: groupsOf(before) !== groupsOf(document),
+    areGroupsChanged: oldGroups !== groupsOf(document),
   };
 }

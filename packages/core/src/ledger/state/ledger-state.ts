@@ -338,7 +338,13 @@ export class LedgerState extends LedgerGlobals {
     yield;
     const users = yield* membershipsOf(document, 'groups');
     const hosts = yield* membershipsOf(document, 'hostGroups');
-    const userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document), users);
+    const userGroups = new UserGroups(
+      document,
+      this.directory.lookup,
+      this.userNamesOf(document),
+      users,
+      this.directory,
+    );
     const index = document.rules.length === 0 ? undefined : new PolicyIndex(document, userGroups, hosts);
     yield;
     // The state's own hasher may be used between two steps.

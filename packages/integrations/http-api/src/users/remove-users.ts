@@ -1,7 +1,7 @@
 import { foldCase } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { type AskUsers, batchesOf } from './user-requests.ts';
+import { type AskUsers, allUserKeys, batchesOf } from './user-requests.ts';
 
 /** The people who have a key, compared with a list of staff. Jobs don't count. */
 interface Leavers {
@@ -17,7 +17,7 @@ interface Leavers {
 
 /** Finds the people whom a list of staff lacks. Throws `INVALID_ARGUMENT` if it lacks all, as a misread list does. */
 export async function findLeavers(ask: AskUsers, staff: readonly string[]): Promise<Leavers> {
-  const { users, isRequired } = await ask({ verb: 'userKeys' });
+  const { users, isRequired } = await allUserKeys(ask);
   // Only the server knows which names its policy treats as equal.
   const staying = new Set<string>();
   for (const names of batchesOf(staff)) {

@@ -36,6 +36,13 @@ export function* activeMembers(group: DirectoryGroupView | undefined): Generator
   if (group?.isRead === true) for (const member of group.members.values()) if (isActive(member)) yield member.user;
 }
 
+/** Counts {@link activeMembers} in steps. */
+export function* activeMemberCount(group: DirectoryGroupView | undefined): Generator<void, number> {
+  let count = 0;
+  for (const _user of activeMembers(group)) if (count++ % membersPerStep === 0) yield;
+  return count;
+}
+
 /**
  * Compares two lists in steps. A name that no client could report, such as one that is too long, is left out.
  *

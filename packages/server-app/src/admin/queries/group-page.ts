@@ -1,26 +1,15 @@
-import type { Ledger } from '@lic/core';
-import {
-  type DirectoryViews,
-  foldCase,
-  groupFields,
-  groupKinds,
-  NameTable,
-  ruleText,
-  UserNames,
-} from '@lic/core/internal';
-import type { DirectoryMember } from '@lic/interfaces';
+import type { Ledger, PolicyDocument, PolicyRule } from '@lic/core';
+import { type DirectoryViews, groupFields, groupKinds, ruleText } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/internal/api';
-import { mapInSteps, search } from './search.ts';
+import { fairShare } from './fair-share.ts';
+import { type Group, holdingsOf, type Member, membersOf } from './group-members.ts';
+import { mapInSteps, rowsPerStep, search, wordsOf } from './search.ts';
 
-/** Grants or members that are looked at in one step. */
-const perStep = 128;
-/** Members from the directory that a page lists although they hold nothing. A group may have a whole company. */
-const idleMembersMax = 2_000;
+/** What all groups of one page list together. A group may have a whole company. */
+export const groupPageLimits = { membersMax: 5_000, holdsMax: 20_000, rulesMax: 5_000 } as const;
 
 type Row = GroupPage['rows'][number];
-/** The features that each member holds. */
-type Held = Map<string, Set<string>>;
 
 /** The groups of the policy in force, with their rules and what their members hold. O(grants + policy + members). */
 export function* groupPage(
@@ -29,80 +18,92 @@ export function* groupPage(
 ): Generator<void, GroupPage> {
   const document = ledger.policy()?.document;
   if (document === undefined) return { rows: [], total: 0 };
-  const links = new Map(ledger.directoryLinks());
-  const all = groupKinds.flatMap((kind) =>
-    Object.entries(document[groupFields[kind]]).map(([name, members]) => {
-      const directory = kind === 'group' ? links.get(name) : undefined;
-      const stored = directory === undefined ? undefined : ledger.directoryGroup(directory);
-      return { kind, name, members, directory, stored: stored?.isRead === true ? stored.members : undefined };
-    }),
+  const words = wordsOf(query.q);
+  const found: Group[] = [];
+  for (const group of groupsOf(ledger, document))
+    if (group.name === (query.name ?? group.name) && (yield* hasWords(group, words))) found.push(group);
+  const { rows: groups, total } = yield* search(found, { ...query, q: '' }, { textOf: () => '' });
+
+  const held = yield* holdingsOf(ledger, document, groups);
+  const members: (readonly Member[])[] = [];
+  for (const group of groups) members.push(yield* membersOf(group, held));
+  const rules = yield* rulesOf(document, groups);
+  const membersMax = fairShare(lengthsOf(members), groupPageLimits.membersMax);
+  const rulesMax = fairShare(lengthsOf(rules), groupPageLimits.rulesMax);
+  const listed = yield* mapInSteps(members, (all) => listedOf(all, membersMax, query.memberOffset));
+  const holdsMax = fairShare(
+    listed.flat().map(({ holds }) => holds?.size ?? 0),
+    groupPageLimits.holdsMax,
   );
-  const wanted = all.filter(({ name }) => name === (query.name ?? name));
-  const { rows, total } = yield* search(wanted, query, {
-    textOf: ({ name, members, directory = '', stored }) =>
-      [name, directory, ...members, ...(stored?.keys() ?? [])].join(' '),
-  });
 
-  const names = new UserNames(document);
-  const newTable = () => new NameTable<string>(document.patterns === true);
-  const written = { group: newTable(), hostGroup: newTable() };
-  let seen = 0;
-  for (const { kind, members } of rows) {
-    for (const member of members) {
-      if (++seen % perStep === 0) yield;
-      const key = kind === 'group' ? names.canonical(member) : names.foldedHost(member);
-      if (!written[kind].exactly(key).includes(member)) written[kind].add(key, member);
-    }
-  }
-  const held: Record<Row['kind'] | 'directory', Held> = {
-    group: new Map(),
-    hostGroup: new Map(),
-    directory: new Map(),
-  };
-  const note = (features: Held, key: string, feature: string) =>
-    features.set(key, (features.get(key) ?? new Set<string>()).add(feature));
-  for (const { user, host, feature } of ledger.grants()) {
-    if (++seen % perStep === 0) yield;
-    for (const member of written.group.ofUser(user, names)) note(held.group, member, feature);
-    for (const member of written.hostGroup.of(names.foldedHost(host))) note(held.hostGroup, member, feature);
-    if (links.size > 0) for (const key of names.directoryKeys(user)) note(held.directory, key, feature);
-  }
-
-  const page: Row[] = [];
-  for (const { kind, name, members, directory, stored } of rows) {
-    yield;
-    const listed = yield* mapInSteps(members, (member) => ({ name: member, holds: holdsOf(held[kind], member) }));
-    const more = stored && (yield* withDirectoryMembers(listed, stored, held.directory, idleMembersMax / rows.length));
-    page.push({
+  const rows: Row[] = [];
+  for (const [at, { kind, name, directory }] of groups.entries()) {
+    const membersLeftOut = members[at]!.length - listed[at]!.length;
+    const rulesLeftOut = rules[at]!.length - rulesMax;
+    rows.push({
       kind,
       name,
       ...(directory !== undefined && { directory }),
-      ...(more ?? { members: listed }),
-      rules: document.rules
-        .filter((rule) => rule.by === kind && rule.name === name)
-        .map((rule) => ({ line: rule.line, text: ruleText(rule) })),
+      members: yield* mapInSteps(listed[at]!, (member) => memberRow(member, holdsMax)),
+      ...(membersLeftOut > 0 && { membersLeftOut, holders: members[at]!.filter(isHolder).length }),
+      rules: rules[at]!.slice(0, rulesMax).map((rule) => ({ line: rule.line, text: ruleText(rule) })),
+      ...(rulesLeftOut > 0 && { rulesLeftOut }),
     });
   }
-  return { rows: page, total };
+  return { rows, total };
 }
 
-const holdsOf = (held: Held, key: string): string[] => [...(held.get(key) ?? [])].sort();
+function groupsOf(ledger: DirectoryViews, document: PolicyDocument): readonly Group[] {
+  const links = new Map(ledger.directoryLinks());
+  return groupKinds.flatMap((kind) =>
+    Object.entries(document[groupFields[kind]]).map(([name, written]) => {
+      const directory = kind === 'group' ? links.get(name) : undefined;
+      const stored = directory === undefined ? undefined : ledger.directoryGroup(directory);
+      return { kind, name, written, directory, stored: stored?.isRead === true ? stored.members : undefined };
+    }),
+  );
+}
 
-/** Adds all members who hold something, and up to `idleMax` others. */
-function* withDirectoryMembers(
-  listed: Row['members'],
-  stored: ReadonlyMap<string, DirectoryMember>,
-  held: Held,
-  idleMax: number,
-): Generator<void, Pick<Row, 'members' | 'membersLeftOut'>> {
-  const members = [...listed];
-  const known = new Set(listed.map(({ name }) => foldCase(name)));
-  let [seen, idle, membersLeftOut] = [0, 0, 0];
-  for (const [key, { user, through, isDisabled }] of stored) {
-    if (++seen % perStep === 0) yield;
-    if (isDisabled || known.has(key)) continue;
-    if (!held.has(key) && ++idle > idleMax) membersLeftOut++;
-    else members.push({ name: user, holds: holdsOf(held, key), ...(through && { through }) });
+/** Whether each word occurs in the name of the group or of a member. */
+function* hasWords(group: Group, words: readonly string[]): Generator<void, boolean> {
+  let missing = words;
+  let seen = 0;
+  for (const names of [[group.name, group.directory ?? ''], group.written, group.stored?.keys() ?? []]) {
+    for (const name of names) {
+      if (missing.length === 0) return true;
+      if (seen++ % rowsPerStep === 0) yield;
+      const text = name.toLowerCase();
+      missing = missing.filter((word) => !text.includes(word));
+    }
   }
-  return { members, ...(membersLeftOut > 0 && { membersLeftOut }) };
+  return missing.length === 0;
+}
+
+/** The rules that refer to each of the groups. */
+function* rulesOf(document: PolicyDocument, groups: readonly Group[]): Generator<void, readonly PolicyRule[][]> {
+  const byGroup = new Map(groups.map(({ kind, name }): [string, PolicyRule[]] => [`${kind} ${name}`, []]));
+  for (const [at, rule] of document.rules.entries()) {
+    if (at % rowsPerStep === 0) yield;
+    byGroup.get(`${rule.by} ${rule.name}`)?.push(rule);
+  }
+  return [...byGroup.values()];
+}
+
+const lengthsOf = (lists: readonly (readonly unknown[])[]): number[] => lists.map(({ length }) => length);
+const isHolder = ({ holds }: Member): boolean => holds !== undefined;
+
+/** Without an offset, the members who hold nothing are left out first. */
+function listedOf(members: readonly Member[], countMax: number, offset: number | undefined): readonly Member[] {
+  if (offset !== undefined) return members.slice(offset, offset + countMax);
+  let idleLeft = countMax - members.filter(isHolder).length;
+  return members.filter((member) => isHolder(member) || idleLeft-- > 0).slice(0, countMax);
+}
+
+function memberRow({ name, holds = new Set(), through }: Member, holdsMax: number): Row['members'][number] {
+  return {
+    name,
+    holds: [...holds].sort().slice(0, holdsMax),
+    ...(holds.size > holdsMax && { holdsLeftOut: holds.size - holdsMax }),
+    ...(through && { through }),
+  };
 }

@@ -9,7 +9,7 @@ const query = (count: number) => ({
 });
 
 it('does not ask the policy about a feature that is not licensed', () => {
-  const ledger = { license: () => null, explainPolicy: () => expect.unreachable() };
+  const ledger = { isLicensed: () => false, explainPolicy: () => expect.unreachable() };
   expect(policySeats(ledger, query(1), { address: '', seesNames: true }).next().value).toEqual({
     clients: [{ allowed: 0, reserved: 0 }],
   });

@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { featureNames } from '@lic/core/internal';
+import type { PoolViews } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { mapInSteps } from './search.ts';
@@ -9,13 +9,12 @@ import { mapInSteps } from './search.ts';
  * sees names. Hosts always count, because `lic slurm loop` may run without a secret, and finds reserved seats by them.
  */
 export function* policySeats(
-  ledger: Pick<Ledger, 'explainPolicy' | 'license'>,
+  ledger: Pick<Ledger & PoolViews, 'explainPolicy' | 'isLicensed'>,
   { feature, clients }: Query<'policySeats'>,
   { address, seesNames }: { readonly address: string; readonly seesNames: boolean },
 ): Generator<void, VerbResult<'policySeats'>> {
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
-  if (!featureNames(ledger.license()?.features ?? []).has(feature))
-    return { clients: clients.map(() => ({ allowed: 0, reserved: 0 })) };
+  if (!ledger.isLicensed(feature)) return { clients: clients.map(() => ({ allowed: 0, reserved: 0 })) };
   return {
     clients: yield* mapInSteps(clients, (client) => {
       const { user = '', host = '', project = '' }: typeof client = seesNames ? client : { host: client.host };

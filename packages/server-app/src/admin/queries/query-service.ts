@@ -19,7 +19,8 @@ import { policySeats } from './policy-seats.ts';
 import { poolPage } from './pool-page.ts';
 import { publicAnswer } from './public-answers.ts';
 import { RecentDenials } from './recent-denials.ts';
-import { RecordQueries, type RecordQueriesParts } from './record-queries.ts';
+import { actionsMax, RecordQueries, type RecordQueriesParts } from './record-queries.ts';
+import { rulePage } from './rule-page.ts';
 import { search } from './search.ts';
 import { grantPage, queuePage } from './seat-pages.ts';
 import { type StatementParts, Statements } from './statements.ts';
@@ -165,13 +166,16 @@ export class QueryService {
         return this.#statements.of(query.month);
       case 'groups':
         return sliced(groupPage(ledger, query));
+      case 'rules':
+        return sliced(rulePage(ledger, query));
       case 'acts': {
+        const actions = await this.#record.acts();
         const { rows, total } = await sliced(
-          search(describeActions(await this.#record.acts()), query, {
+          search(describeActions(actions), query, {
             textOf: ({ by, verb, about, text }) => `${by} ${verb} ${about} ${text}`,
           }),
         );
-        return { rows, total };
+        return { rows, total, ...(actions.length === actionsMax && { isCut: true }) };
       }
     }
   }

@@ -22,7 +22,7 @@ import { filterInSteps, mapInSteps } from './search.ts';
 /** Eight hours. */
 const history = { steps: 96, stepMs: 5 * 60_000 } as const;
 /** Actions that can be searched. `lic report --acts` lists all. */
-const actionsMax = 10_000;
+export const actionsMax = 10_000;
 /** How long results are cached, ms. Anybody may ask for the history. */
 const keptMs = { history: 60_000, pools: 500, acts: 10 * 60_000, users: 10 * 60_000 } as const;
 /** The pause between the start of the server or of a file, and summing up the finished files, ms. */
@@ -190,7 +190,9 @@ export class RecordQueries {
         const peaks = byPool.get(keyOf({ feature, version })) ?? steady(0);
         return { feature, version, peaks: peaks.with(-1, Math.max(inUse, peaks.at(-1) ?? 0)) };
       });
-    return { from: new Date(fromMs).toISOString(), stepMs: history.stepMs, pools };
+    const leftOut = query.feature === undefined &&
+      pools.length < all.length && { poolsLeftOut: all.length - pools.length };
+    return { from: new Date(fromMs).toISOString(), stepMs: history.stepMs, pools, ...leftOut };
   }
 
   /** Who has used or was denied a feature lately. Without a usage record, those whom this server has seen. */

@@ -28,13 +28,16 @@ export interface Searched<Row> {
   readonly orders?: Readonly<Record<string, ((row: Row) => SortValue) | undefined>>;
 }
 
+/** The words of a search, in lower case. */
+export const wordsOf = (q = ''): readonly string[] => q.toLowerCase().match(/\S+/g) ?? [];
+
 /** Finds a page of rows, in steps between which other work can run. Unless it sorts, it keeps only that page. */
 export function* search<Row>(
   all: Iterable<Row>,
-  { q = '', sort = '', offset = 0, limit = queryLimits.rowsDefault }: Search,
+  { q, sort = '', offset = 0, limit = queryLimits.rowsDefault }: Search,
   searched: Searched<NoInfer<Row>>,
 ): Generator<void, { rows: Row[]; total: number; hasMore: boolean }> {
-  const words = q.toLowerCase().match(/\S+/g) ?? [];
+  const words = wordsOf(q);
   const valueIn = searched.orders?.[sort.replace(/^-/, '')];
   const byValue = new Map<SortValue, Row[]>();
   const rows: Row[] = [];

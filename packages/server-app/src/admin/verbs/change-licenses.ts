@@ -3,7 +3,6 @@
 import type { SupersededLicense } from '@lic/core';
 import { movedSeatsVersion, refusalError } from '@lic/core/internal';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
-import { inSlices } from '@lic/overload';
 import * as z from 'zod';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
@@ -12,7 +11,9 @@ import { shortenedWait } from '../../cluster/license/shortened-wait.ts';
 import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import { policyEffects } from '../policy/policy-effects.ts';
+import { mapInSteps } from '../queries/search.ts';
 import { inheritedDrain } from './inherited-drain.ts';
 import type { OutcomeOf, VerbContext } from './verbs.ts';
 
@@ -165,18 +166,19 @@ export function licenseTimeMs({ ledger, clock }: Pick<VerbContext, 'ledger' | 'c
 }
 
 function preview(context: VerbContext, next: VerifiedLicense) {
-  return inSlices(context.runtime, previewInSteps(context, next));
+  return inQuerySlices(context, previewInSteps(context, next));
 }
 
 function* previewInSteps(context: VerbContext, next: VerifiedLicense) {
   const { ledger, license } = context;
+  const pools = yield* mapInSteps(ledger.walkPools(), (pool) => pool);
   const sides = {
     filesBefore: ledger.licenseTexts().map((one) => license.readLicense(one)),
     filesAfter: next.licenses,
     before: ledger.license(),
     after: next.license,
     timeMs: licenseTimeMs(context),
-    pools: ledger.pools(),
+    pools,
     grants: ledger.grants(),
     movesSeats: ledger.summary().ledgerVersion >= movedSeatsVersion,
   };

@@ -1,7 +1,9 @@
+import type { DirectoryViews } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import type { GroupOutcome } from '../directory/group-outcome.ts';
-import { activeMembers } from '../directory/group-update.ts';
+import { activeMemberCount } from '../directory/group-update.ts';
 import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 
 export const directoryShow: Verb<'directoryShow'> = (context) => report(context);
@@ -23,13 +25,16 @@ export const directoryConfirm: Verb<'directoryConfirm'> = async (context, { grou
   return report(context);
 };
 
-async function report({ directory: sync, ledger, options }: VerbContext): Promise<OutcomeOf<'directoryShow'>> {
+async function report(context: VerbContext): Promise<OutcomeOf<'directoryShow'>> {
+  const { directory: sync, ledger, options } = context;
   const { isRunning, last } = await sync.outcome();
-  const groups = ledger.directoryLinks().map(([name, directory]) => {
+  const links = ledger.directoryLinks();
+  const counts = await inQuerySlices(context, memberCounts(ledger, links));
+  const groups = links.map(([name, directory], at) => {
     const stored = ledger.directoryGroup(directory);
     const outcome = last?.groups.get(directory);
     const unsynced = { state: stored?.isRead ? 'stored' : 'unread', joined: 0, left: 0 } as const;
-    return { name, directory, members: [...activeMembers(stored)].length, ...(outcome ? factsOf(outcome) : unsynced) };
+    return { name, directory, members: counts[at]!, ...(outcome ? factsOf(outcome) : unsynced) };
   });
   const failure =
     options.directory?.() === undefined
@@ -38,6 +43,15 @@ async function report({ directory: sync, ledger, options }: VerbContext): Promis
   const troubled = groups.filter(({ state }) => state === 'unconfirmed' || state === 'failed').length;
   const facts = { isRunning, ...(last && { at: new Date(last.atMs).toISOString() }), ...(failure && { failure }) };
   return { message: messageOf(facts, groups.length, troubled), result: { ...facts, groups } };
+}
+
+function* memberCounts(
+  ledger: DirectoryViews,
+  links: ReturnType<DirectoryViews['directoryLinks']>,
+): Generator<void, number[]> {
+  const counts: number[] = [];
+  for (const [, directory] of links) counts.push(yield* activeMemberCount(ledger.directoryGroup(directory)));
+  return counts;
 }
 
 function factsOf({ state, names, ...rest }: GroupOutcome) {

@@ -1,5 +1,5 @@
 import type { Asker, ClientLocation, Forecast, SupposedCheckout } from '@lic/core';
-import { denialCodes, featureNames, holderFieldsVersion, wordedDenial } from '@lic/core/internal';
+import { denialCodes, holderFieldsVersion, wordedDenial } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { notInForce } from '../../sessions/requests/session-commands.ts';
@@ -13,7 +13,7 @@ const earliestRelease = '1970-01-01';
 /** Says whether the policy lets a user have one seat of a feature, and lists the rules that match. */
 export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _verb, feature, ...given }) => {
   const { ledger } = context;
-  if (!isLicensed(context, feature)) {
+  if (!ledger.isLicensed(feature)) {
     const message = `"${feature}" is not licensed, so no policy applies to it. \`lic status\` lists the features.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
@@ -57,7 +57,7 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
 
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
   const asked = items
-    .filter((item) => isLicensed(context, item.feature))
+    .filter((item) => ledger.isLicensed(item.feature))
     .map(({ feature: name, display = '' }) => ({ name, asker: { ...asker, display } }));
   const deciding = found.granted ? asked : asked.filter(({ name }) => name === found.denial.feature);
   const code = found.granted ? undefined : found.denial.code;
@@ -130,9 +130,5 @@ function forecast(context: VerbContext, supposed: SupposedCheckout): Forecast {
 
 /** Metered features are used, not checked out. */
 function isConsumption({ ledger }: VerbContext, { feature, more = [] }: SupposedCheckout): boolean {
-  return more.length === 0 && ledger.pools().some((pool) => pool.feature === feature && pool.metered);
-}
-
-function isLicensed({ ledger }: VerbContext, feature: string): boolean {
-  return featureNames(ledger.license()?.features ?? []).has(feature);
+  return more.length === 0 && ledger.poolsOf(feature).some(({ metered }) => metered);
 }

@@ -4,10 +4,10 @@ import { plural, pluralForm } from '@lic/interfaces/internal';
 /** The pools whose seats a preview describes. */
 export const previewedPoolsMax = 10;
 
-type Views = Pick<Ledger, 'pools' | 'seatsAtEnd'>;
+type Views = Pick<Ledger, 'walkPools' | 'seatsAtEnd'>;
 
 /** What revoking these grants would do. */
-export function revocationPreview(ledger: Views, grants: readonly GrantView[]): string {
+export function* revocationPreview(ledger: Views, grants: readonly GrantView[]): Generator<void, string> {
   const [only, other] = grants;
   const ending =
     only !== undefined && other === undefined
@@ -15,7 +15,7 @@ export function revocationPreview(ledger: Views, grants: readonly GrantView[]): 
       : `${plural(grants.length, 'checkout')} will be revoked, and their applications will be told to stop.`;
   const when = `when ${pluralForm(grants.length, 'it stops', 'its application stops')}, or shortly after its lease expires`;
   const unbooked = grants.some(({ fromBooking }) => fromBooking) ? ['Freed seats do not return to their booking.'] : [];
-  return [ending, ...seatSentences(ledger, grants, when), ...unbooked].join(' ');
+  return [ending, ...(yield* seatSentences(ledger, grants, when)), ...unbooked].join(' ');
 }
 
 function endingSentence({ feature, user, host, via, booked }: GrantView): string {
@@ -27,9 +27,13 @@ function endingSentence({ feature, user, host, via, booked }: GrantView): string
 }
 
 /** What returning a borrow would do. `returnsLeft` is undefined if the return counts against no limit. */
-export function returnPreview(ledger: Views, borrow: GrantView, returnsLeft: number | undefined): string {
+export function* returnPreview(
+  ledger: Views,
+  borrow: GrantView,
+  returnsLeft: number | undefined,
+): Generator<void, string> {
   return [
-    ...seatSentences(ledger, [borrow], 'immediately'),
+    ...(yield* seatSentences(ledger, [borrow], 'immediately')),
     `The application on ${borrow.host} can't be notified and may keep working until the borrow expires.`,
     ...(returnsLeft === undefined ? [] : [`This leaves ${plural(returnsLeft, 'early return')} in this period.`]),
   ].join(' ');
@@ -37,15 +41,20 @@ export function returnPreview(ledger: Views, borrow: GrantView, returnsLeft: num
 
 const poolName = ({ feature, version }: Pick<PoolView, 'feature' | 'version'>): string => `${feature} ${version}`;
 
-function seatSentences(ledger: Views, grants: readonly GrantView[], when: string): string[] {
+function* seatSentences(ledger: Views, grants: readonly GrantView[], when: string): Generator<void, string[]> {
   const idsByPool = new Map<string, string[]>();
   for (const grant of grants) {
     const name = poolName(grant.takes ?? grant);
     const ids = idsByPool.get(name) ?? [];
     ids.push(grant.id);
     idsByPool.set(name, ids);
+    yield;
   }
-  const pools = ledger.pools().filter((pool) => idsByPool.has(poolName(pool)));
+  const pools: PoolView[] = [];
+  for (const pool of ledger.walkPools()) {
+    if (idsByPool.has(poolName(pool))) pools.push(pool);
+    yield;
+  }
   const namesPool = pools.length > 1 || grants.some(({ takes }) => takes !== undefined);
   const sentences = pools
     .slice(0, previewedPoolsMax)

@@ -22,7 +22,7 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason, dryRun }
   }
   if (dryRun === true) {
     const views = [...new Set(grants)].map((id) => ledger.grant(id)!);
-    return { message: revocationPreview(ledger, views), result: { grants } };
+    return { message: await inQuerySlices(context, revocationPreview(ledger, views)), result: { grants } };
   }
   const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason });
@@ -42,7 +42,8 @@ export const remove: Verb<'remove'> = async (context, { holder, reason, dryRun }
     const message = `${holderText(holder)} holds no grant that can be removed. To list the holders, run \`lic status\` as an administrator.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_HOLDER', ...holder } });
   }
-  if (dryRun === true) return { message: revocationPreview(ledger, active), result: { grants } };
+  if (dryRun === true)
+    return { message: await inQuerySlices(context, revocationPreview(ledger, active)), result: { grants } };
   const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason, as: 'removed' });
   return {
@@ -93,7 +94,8 @@ export function roundedUpText(ms: number): string {
 }
 
 /** Gives a borrow back without its client, which can't be notified and may use the seats until the borrow expires. */
-const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow, dryRun }) => {
+const returnBorrow: Verb<'return'> = async (context, { borrow, dryRun }) => {
+  const { ledger, borrows } = context;
   const view = ledger.borrow(borrow);
   if (view === undefined) {
     const message = `No borrowed seat has the id ${borrow}. \`lic status\` lists the borrowed seats.`;
@@ -105,7 +107,7 @@ const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow, dryRu
   if (dryRun === true) {
     const left = ledger.returnsLeftAfter(borrow);
     if (typeof left === 'object') throw borrowRefusal(left);
-    return { message: returnPreview(ledger, view, left), result };
+    return { message: await inQuerySlices(context, returnPreview(ledger, view, left)), result };
   }
   const seats = ledger.seatsAtEnd?.([id]);
   await borrows.giveBack(borrow);

@@ -1,40 +1,47 @@
-import type { Ledger, NamedSeatView, PoolView } from '@lic/core';
-import { type NamePreview, refusalError } from '@lic/core/internal';
+import type { Ledger, PoolView } from '@lic/core';
+import { type NamePreview, type PoolViews, refusalError } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
+import { queryLimits } from '@lic/protocol/internal';
+import { inQuerySlices } from '../../options/query-slices.ts';
+import { search } from '../queries/search.ts';
 import { spellingsOf, userKeyIn } from './same-user.ts';
-import type { Verb } from './verbs.ts';
-
-/** Named seats that one answer lists. */
-const namedSeatsListedMax = 1_000;
+import type { OutcomeOf, Verb } from './verbs.ts';
 
 /** Lists which user has which named seat, as a quorum confirms it. */
-export const names: Verb<'names'> = async ({ ledger, consensus }, { feature }) => {
-  await consensus.readBarrier();
-  const isWanted = (one: { readonly feature: string }) => feature === undefined || one.feature === feature;
-  const pools = ledger.pools().filter((pool) => pool.named !== undefined && isWanted(pool));
+export const names: Verb<'names'> = async (context, request) => {
+  await context.consensus.readBarrier();
+  return inQuerySlices(context, namedSeatPage(context.ledger, request));
+};
+
+function* namedSeatPage(
+  ledger: Ledger,
+  { feature, offset }: Parameters<Verb<'names'>>[1],
+): Generator<void, OutcomeOf<'names'>> {
+  const pools: PoolView[] = [];
+  for (const pool of ledger.walkPools()) {
+    if (pool.named !== undefined && pool.feature === (feature ?? pool.feature)) pools.push(pool);
+    yield;
+  }
   if (pools.length === 0 && feature !== undefined) {
     const message = `The license has no named-user seats for "${feature}". \`lic status\` shows the features that have named users.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
   // The ledger also remembers the named seats of earlier licenses.
-  const isLicensed = (seat: NamedSeatView) =>
-    pools.some((pool) => pool.feature === seat.feature && pool.version === seat.version);
-  const seats = [];
-  let isCut = false;
-  for (const { sinceMs, ...seat } of ledger.namedSeats()) {
-    if (!isLicensed({ sinceMs, ...seat })) continue;
-    isCut = seats.length === namedSeatsListedMax;
-    if (isCut) break;
-    seats.push({ ...seat, since: new Date(sinceMs).toISOString() });
-  }
+  const licensed = new Set(pools.map((pool) => `${pool.feature} ${pool.version}`));
+  const { rows, total, hasMore } = yield* search(
+    ledger.namedSeats(),
+    { offset, limit: queryLimits.rowsMax },
+    { textOf: () => '', isWanted: (seat) => licensed.has(`${seat.feature} ${seat.version}`) },
+  );
+  const seats = rows.map(({ sinceMs, ...seat }) => ({ ...seat, since: new Date(sinceMs).toISOString() }));
   const named = pools.reduce((sum, pool) => sum + pool.named!.seats, 0);
   const count = pools.reduce((sum, pool) => sum + Number(pool.count), 0);
   return {
     message: pools.length === 0 ? 'The license has no named-user seats.' : `${named} of ${count} seats are assigned.`,
-    result: { seats, cut: isCut },
+    result: { seats, cut: hasMore, ...(total > seats.length && { total }) },
   };
-};
+}
 
 /** Takes a named seat from a user, or gives it to one. */
 export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version, free, user, dryRun }) => {
@@ -73,11 +80,11 @@ export const name: Verb<'name'> = async ({ ledger, commit }, { feature, version,
   return { message, result: { ...asked, changesLeft, changed } };
 };
 
-function namedPoolsOf(ledger: Ledger, feature: string): readonly PoolView[] {
-  return ledger.pools().filter((pool) => pool.feature === feature && pool.named !== undefined);
+function namedPoolsOf(ledger: PoolViews, feature: string): readonly PoolView[] {
+  return ledger.poolsOf(feature).filter(({ named }) => named !== undefined);
 }
 
-function changesLeftOf(ledger: Ledger, feature: string): number {
+function changesLeftOf(ledger: PoolViews, feature: string): number {
   return namedPoolsOf(ledger, feature).reduce((sum, { named }) => sum + named!.changesLeft, 0);
 }
 

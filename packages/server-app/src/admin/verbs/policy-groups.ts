@@ -3,20 +3,27 @@ import { type DirectoryViews, ruleText, type UserGroup } from '@lic/core/interna
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plural } from '@lic/interfaces/internal';
 import { unreadableText } from '../directory/group-outcome.ts';
-import { activeMembers, type GroupUpdate } from '../directory/group-update.ts';
+import { activeMemberCount, type GroupUpdate } from '../directory/group-update.ts';
 import type { ReviewedPolicy } from '../policy/review.ts';
 
 /** The groups that a policy links to a directory group, or no longer does, as lines of its preview. */
-export function directoryChanges(ledger: DirectoryViews, document: PolicyDocument, read: readonly GroupUpdate[]) {
+export function* directoryChanges(
+  ledger: DirectoryViews,
+  document: PolicyDocument,
+  read: readonly GroupUpdate[],
+): Generator<void, Record<'added' | 'removed', string[]>> {
   const [before, after] = [new Map(ledger.directoryLinks()), new Map(Object.entries(document.directoryGroups ?? {}))];
-  const textOf = ([name, directory]: readonly [string, string]): string => {
-    const members = read.find((update) => update.directory === directory)?.members;
-    const { length } = [...activeMembers(members ? { isRead: true, members } : ledger.directoryGroup(directory))];
-    return `group ${name}: the directory group "${directory}", with ${plural(length, 'member')}`;
-  };
-  const onlyIn = (links: typeof before, others: typeof before) =>
-    [...links].filter(([name, directory]) => others.get(name) !== directory).map(textOf);
-  return { added: onlyIn(after, before), removed: onlyIn(before, after) };
+  function* onlyIn(links: typeof before, others: typeof before): Generator<void, string[]> {
+    const texts: string[] = [];
+    for (const [name, directory] of links) {
+      if (others.get(name) === directory) continue;
+      const members = read.find((update) => update.directory === directory)?.members;
+      const count = yield* activeMemberCount(members ? { isRead: true, members } : ledger.directoryGroup(directory));
+      texts.push(`group ${name}: the directory group "${directory}", with ${plural(count, 'member')}`);
+    }
+    return texts;
+  }
+  return { added: yield* onlyIn(after, before), removed: yield* onlyIn(before, after) };
 }
 
 /** Warnings about the new directory groups of a policy that could be read only in part. */

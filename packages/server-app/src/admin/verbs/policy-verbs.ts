@@ -1,7 +1,6 @@
-import type { PolicyDocument, PolicyPreview } from '@lic/core';
+import type { Ledger, PolicyDocument, PolicyPreview } from '@lic/core';
 import {
   foldedNamesVersion,
-  type GroupChange,
   groupChangesInSteps,
   hostWarnings,
   ignoresUserCase,
@@ -19,18 +18,21 @@ import { plural, pluralForm } from '@lic/interfaces/internal';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
+import { listedLines } from '../policy/listed-lines.ts';
+import { type ListedChange, listedMembers } from '../policy/listed-members.ts';
 import { cautionsOf } from '../policy/policy-cautions.ts';
 import type { ReviewedPolicy, ReviewRequest } from '../policy/review.ts';
+import { mapInSteps } from '../queries/search.ts';
 import { licenseTimeMs } from './change-licenses.ts';
 import { directoryChanges, directoryWarnings } from './policy-groups.ts';
-import type { Verb, VerbContext } from './verbs.ts';
+import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
   const policy = await context.policyReviewer.readForCheck(reviewRequest(context, text));
   const applied = asApplied(context, policy, text);
   const newGroups = await context.directory.newGroups.read(policy, 'check');
-  const preview = await previewOf(context, applied.document, newGroups);
+  const preview = await inQuerySlices(context, previewOf(context, applied.document, newGroups));
   const issues = await issuesOf(context, applied, newGroups);
   return outcomeOf([...summaryOf(preview, 'would be'), ...linesOf(issues)], { ...preview, ...issues });
 };
@@ -48,7 +50,7 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');
   const applied = asApplied(context, policy, text);
-  const preview = await previewOf(context, applied.document, newGroups);
+  const preview = await inQuerySlices(context, previewOf(context, applied.document, newGroups));
   const issues = await issuesOf(context, applied, newGroups);
   const revision = revisionOf(text);
   for (const command of policyCommands(text, document, revision)) {
@@ -87,23 +89,28 @@ function assertRevision(inForce: string | undefined, expected: string, text: str
   throw new LicError('ADMIN_FAILED', message, { details: { reason: 'POLICY_CHANGED', revision } });
 }
 
-export const policyShow: Verb<'policyShow'> = async ({ ledger, consensus }) => {
+export const policyShow: Verb<'policyShow'> = async (context) => {
   // `lic policy apply` skips a policy that this answer shows as active, so it must not be stale.
-  await consensus.readBarrier();
-  const policy = ledger.policy();
+  await context.consensus.readBarrier();
+  return inQuerySlices(context, shownPolicy(context.ledger.policy()));
+};
+
+function* shownPolicy(policy: ReturnType<Ledger['policy']>): Generator<void, OutcomeOf<'policyShow'>> {
   const revision = revisionOf(policy?.text);
   if (policy === null)
     return outcomeOf(['There is no active policy, so only the license limits apply.'], { text: null, revision });
-  const rules = policy.document.rules.map((rule) => ({ line: rule.line, text: ruleText(rule) }));
+  const rules = yield* mapInSteps(policy.document.rules, (rule) => ({ line: rule.line, text: ruleText(rule) }));
+  const lines = listedLines(policy.text.split('\n'));
+  yield;
   const message = `The active policy has ${plural(rules.length, 'rule')} (revision ${revision}):`;
-  return outcomeOf([message, ...policy.text.split('\n')], { text: policy.text, revision, rules });
-};
+  return outcomeOf([message, ...lines], { text: policy.text, revision, rules });
+}
 
-/** Names that a line for people has of those who join or leave a group. The result has all. */
+/** Names that a line for people has of those who join or leave a group. */
 const namesMax = 20;
 
 type Preview = PolicyPreview & {
-  readonly groups: readonly GroupChange[];
+  readonly groups: readonly ListedChange[];
   readonly prices: Readonly<Record<'added' | 'removed', readonly string[]>>;
   readonly directoryGroups: Preview['prices'];
   readonly matching: Preview['prices'];
@@ -112,17 +119,15 @@ type Preview = PolicyPreview & {
   readonly cautions: readonly string[];
 };
 
-async function previewOf(
-  { runtime, adminHooks, ledger }: VerbContext,
+function* previewOf(
+  { ledger }: VerbContext,
   document: PolicyDocument,
   newGroups: readonly GroupUpdate[],
-): Promise<Preview> {
+): Generator<void, Preview> {
   const inForce = ledger.policy();
   const supposed = new Map(newGroups.map(({ directory, members }) => [directory, members]));
-  const preview = await inQuerySlices(
-    { runtime, adminHooks },
-    ledger.previewPolicy(document, (group) => supposed.get(group)),
-  );
+  const preview = yield* ledger.previewPolicy(document, (group) => supposed.get(group));
+  yield;
   const changesOf = (textsOf: typeof priceTexts) => {
     const [before, after] = [textsOf(inForce?.document), textsOf(document)];
     return {
@@ -133,10 +138,13 @@ async function previewOf(
   const prices = changesOf(priceTexts);
   const ignoresCaseByDefault = ledger.summary().ledgerVersion >= foldedNamesVersion;
   const matching = changesOf((one) => matchingTexts(one, ignoresCaseByDefault));
-  const groups = await inQuerySlices({ runtime, adminHooks }, groupChangesInSteps(inForce?.document, document));
-  const directoryGroups = directoryChanges(ledger, document, newGroups);
+  const groups = listedMembers(yield* groupChangesInSteps(inForce?.document, document));
+  yield;
+  const directoryGroups = yield* directoryChanges(ledger, document, newGroups);
   const reordered = reorderedReservations(inForce?.document, document);
+  yield;
   const revision = revisionOf(inForce?.text);
+  yield;
   const cautions = cautionsOf(ledger, document);
   return { ...preview, prices, matching, reordered, groups, directoryGroups, revision, cautions };
 }
@@ -163,15 +171,14 @@ function priceTexts(document: PolicyDocument | undefined): ReadonlySet<string> {
   );
 }
 
-function groupLine({ kind, name, change, joins, leaves }: GroupChange): string {
-  const named = (names: readonly string[], verb: string) => {
-    const more = names.length > namesMax ? ` and ${names.length - namesMax} more` : '';
-    return names.length === 0
-      ? []
-      : `${names.slice(0, namesMax).join(', ')}${more} ${pluralForm(names.length, `${verb}s`, verb)}`;
+function groupLine({ kind, name, change, joins, leaves, joinCount, leaveCount }: ListedChange): string {
+  const named = (names: readonly string[], verb: string, count = names.length) => {
+    const shown = names.slice(0, namesMax);
+    const more = count > shown.length ? ` and ${count - shown.length} more` : '';
+    return count === 0 ? [] : `${shown.join(', ')}${more} ${pluralForm(count, `${verb}s`, verb)}`;
   };
   const mark = { added: '+', removed: '-', changed: '~' }[change];
-  return `  ${mark} ${kind} ${name}: ${[named(joins, 'join'), named(leaves, 'leave')].flat().join('; ')}`;
+  return `  ${mark} ${kind} ${name}: ${[named(joins, 'join', joinCount), named(leaves, 'leave', leaveCount)].flat().join('; ')}`;
 }
 
 function linesOf({ remarks, warnings }: Record<'remarks' | 'warnings', readonly PolicyIssue[]>): readonly string[] {
@@ -191,12 +198,12 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
   const ofPrices = prices.added.length + prices.removed.length > 0 ? ' Prices change.' : '';
   return [
     `${plural(added.length, 'rule')} ${added.length === 1 && tense === 'are' ? 'is' : tense} added, ${removed.length} removed.${ofGroups}${ofOrder}${ofMatching}${ofPrices}`,
-    ...added.map((text) => `  + ${text}`),
-    ...removed.map((text) => `  - ${text}`),
-    ...reordered.map((text) => `  ~ ${text}`),
-    ...groups.map(groupLine),
-    ...[...links.added, ...matching.added, ...prices.added].map((text) => `  + ${text}`),
-    ...[...links.removed, ...matching.removed, ...prices.removed].map((text) => `  - ${text}`),
+    ...marked('+', added),
+    ...marked('-', removed),
+    ...marked('~', reordered),
+    ...listedLines(groups.map(groupLine)),
+    ...marked('+', [...links.added, ...matching.added, ...prices.added]),
+    ...marked('-', [...links.removed, ...matching.removed, ...prices.removed]),
     deniedCount === 0
       ? 'No current checkout or queued request is excluded or above a limit.'
       : `${deniedCount} of the current holders and queued requests would be denied. Holders keep their seats, but can't get more. Requests that could never be granted leave the queue:`,
@@ -204,8 +211,13 @@ function summaryOf(preview: Preview, tense: string): readonly string[] {
       const how = has === undefined ? '' : `, ${has} held or queued`;
       return `  ${user}@${host} ${feature}: ${code}, line ${rule.line} (${rule.text})${how}`;
     }),
+    ...(deniedCount > denied.length ? [`  … and ${deniedCount - denied.length} more`] : []),
     ...preview.cautions,
   ];
+}
+
+function marked(mark: string, texts: readonly string[]): readonly string[] {
+  return listedLines(texts.map((text) => `  ${mark} ${text}`));
 }
 
 /** The first line is the message, the others are its details. */

@@ -143,6 +143,7 @@ it('scans the grants in steps, and names a limited number of holders', () => {
   const sides = { before: inForce, after, timeMs, movesSeats: true, pools: [pool(4)], filesBefore: [], filesAfter: [] };
   const { preview, steps } = run(previewReload({ ...sides, grants }));
   expect(preview.holders).toHaveLength(previewHoldersMax);
+  expect(preview.holdersLeftOut).toBe(5_000 - previewHoldersMax);
   expect(preview.holders[0]).toMatchObject({ user: 'u5000' });
   expect(steps).toBeGreaterThan(10);
   let looked = 0;

@@ -240,7 +240,7 @@ function fromVersion<One extends Named>(
 function* affectedBy(
   changes: readonly PoolPreview[],
   { grants, after, timeMs }: ReloadSides,
-): Generator<void, Pick<ReloadPreview, 'holders' | 'grantsEnding'>> {
+): Generator<void, Pick<ReloadPreview, 'holders' | 'holdersLeftOut' | 'grantsEnding'>> {
   const shrinking = changes.filter(({ over, ends, drops }) => over > 0 || ends === true || drops !== undefined);
   const pools = new Map<string, PoolPreview>();
   for (const pool of shrinking)
@@ -254,6 +254,7 @@ function* affectedBy(
       .flatMap((part) => (takes === undefined ? [part] : coveredBy(part)))
       .some(({ name, version }) => name === feature && compareVersions(version, grantedVersion) >= 0);
   const holders: ReloadPreview['holders'][number][] = [];
+  let holdersLeftOut = 0;
   let grantsEnding = 0;
   let items = 0;
   for (const grant of pools.size === 0 ? [] : grants) {
@@ -264,10 +265,11 @@ function* affectedBy(
     const ends = pool.ends === true || pool.drops?.includes(keyOf(grant)) === true;
     if (ends && movesBack(grant)) continue;
     if (ends && state === 'active') grantsEnding++;
-    if ((ends || pool.over > 0) && holders.length < previewHoldersMax)
-      holders.push({ feature, version, user, host, count });
+    if (!ends && pool.over === 0) continue;
+    if (holders.length < previewHoldersMax) holders.push({ feature, version, user, host, count });
+    else holdersLeftOut++;
   }
-  return { holders, grantsEnding };
+  return { holders, ...(holdersLeftOut > 0 && { holdersLeftOut }), grantsEnding };
 }
 
 function keyOf({ feature, version }: { readonly feature: string; readonly version: string }): string {

@@ -26,7 +26,7 @@ export function* compareTimelines(sides: Sides): Generator<void, Omit<TimelineCh
   const losses = yield* timelineLossesInSteps(before, after);
   yield;
   return {
-    timelines: yield* changedTimelines(before, after, losses),
+    ...(yield* changedTimelines(before, after, losses)),
     losses: losses.slice(0, previewTimelinesMax).map((loss) => ({
       feature: loss.feature,
       version: loss.version,
@@ -45,18 +45,22 @@ function* changedTimelines(
   before: readonly SeatTimeline[],
   after: readonly SeatTimeline[],
   losses: readonly TimelineLoss[],
-): Generator<void, TimelineChange['timelines']> {
+): Generator<void, Pick<TimelineChange, 'timelines' | 'timelinesLeftOut'>> {
   const byPool = (all: readonly SeatTimeline[]) => new Map(all.map((one) => [poolKey(one.feature, one.version), one]));
   const [was, will] = [byPool(before), byPool(after)];
   const text = (timeline: SeatTimeline | undefined) => (timeline ? describeTimeline(timeline) : 'not licensed');
   const losing = new Set(losses.map(({ feature }) => feature));
-  const changed = [...new Map([...was, ...will])]
-    .filter(([key]) => JSON.stringify(was.get(key)?.steps) !== JSON.stringify(will.get(key)?.steps))
-    .slice(0, previewTimelinesMax);
+  let timelinesLeftOut = 0;
   const timelines: TimelineChange['timelines'][number][] = [];
-  for (const [key, { feature, version }] of changed) {
+  for (const [key, { feature, version }] of new Map([...was, ...will])) {
+    yield;
     const old = was.get(key);
     const next = will.get(key);
+    if (JSON.stringify(old?.steps) === JSON.stringify(next?.steps)) continue;
+    if (timelines.length === previewTimelinesMax) {
+      timelinesLeftOut++;
+      continue;
+    }
     // `losses` names only one version of a feature, although several may shrink.
     const ownLosses = yield* timelineLossesInSteps(old ? [old] : [], next ? [next] : []);
     timelines.push({
@@ -68,7 +72,7 @@ function* changedTimelines(
       ...(ownLosses.some((loss) => losing.has(loss.feature)) && { isLoss: true }),
     });
   }
-  return timelines;
+  return { timelines, ...(timelinesLeftOut > 0 && { timelinesLeftOut }) };
 }
 
 /** The features that lose all seats now, and get seats again later. */

@@ -4,6 +4,8 @@ import type {
   DryRunViews,
   HoldingViews,
   OpeningViews,
+  PersonalKeySteps,
+  PoolViews,
   QueueViews,
   SettingsViews,
 } from '@lic/core/internal';
@@ -51,7 +53,15 @@ export interface ServerContext {
   readonly adminHooks: AdminHooks;
   /** The key under which a client's address counts in the limits of one address. */
   readonly limitKeyOf: (address: string) => string;
-  readonly ledger: Ledger & DirectoryViews & DryRunViews & HoldingViews & OpeningViews & QueueViews & SettingsViews;
+  readonly ledger: Ledger &
+    DirectoryViews &
+    DryRunViews &
+    HoldingViews &
+    OpeningViews &
+    PersonalKeySteps &
+    PoolViews &
+    QueueViews &
+    SettingsViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;
   readonly serverAddresses: ServerAddresses;

@@ -1,7 +1,6 @@
 import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
-import { type ClockStep, encodeCommand, type ResetRequest, timeStepsVersion } from '@lic/core/internal';
+import { type ClockStep, encodeCommand, type PoolViews, type ResetRequest, timeStepsVersion } from '@lic/core/internal';
 import { type Consensus, errorCode, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { areSeatsHeld } from '../clock/held-seats.ts';
 import { ServedTime } from '../clock/served-time.ts';
 import { divergence, type TimeMark } from '../clock/time-marks.ts';
 import type { TriadClock } from '../clock/triad-clock.ts';
@@ -10,7 +9,7 @@ import type { ServerStatus } from './server-status.ts';
 interface TimeKeeperParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
-  readonly ledger: Ledger;
+  readonly ledger: Ledger & PoolViews;
   readonly clock: TriadClock;
   readonly status: ServerStatus;
   readonly consensus: Pick<Consensus<LedgerResult>, 'propose'>;
@@ -98,11 +97,11 @@ export class TimeKeeper {
     if (isStep) void this.#tell(now, step);
     else if (gainedMs > keeperLimits.divergenceMsMax) {
       // Without held seats, a short outage changes no figure.
-      if (areSeatsHeld(ledger)) void this.#tell(now);
+      if (ledger.areSeatsHeld()) void this.#tell(now);
       else this.#position = { told: now, last: now };
     } else if (gainedMs < -keeperLimits.divergenceMsMax) {
       // Otherwise an idle server would sign its `clock` records, and add one for each signature.
-      if (kind !== 'sign' || areSeatsHeld(ledger)) void this.#tell(now);
+      if (kind !== 'sign' || ledger.areSeatsHeld()) void this.#tell(now);
     }
     position.last = now;
     return now.atMs;
@@ -118,7 +117,7 @@ export class TimeKeeper {
   async leave(): Promise<void> {
     const { runtime, ledger, clock } = this.#parts;
     // A host stores the time of its stop itself.
-    if (this.#position === undefined || clock.holdAt !== undefined || !areSeatsHeld(ledger)) return;
+    if (this.#position === undefined || clock.holdAt !== undefined || !ledger.areSeatsHeld()) return;
     const limit = new AbortController();
     const timer = runtime.setTimer(keeperLimits.leaveMsMax, () => limit.abort());
     await this.#tellAfterQuiet(keeperLimits.divergenceMsMax, limit.signal);
@@ -156,7 +155,7 @@ export class TimeKeeper {
       clock.stamped();
       // The record of a hosted server must not depend on whether it sleeps while seats linger.
       const maySleep = clock.holdAt !== undefined && sessions === 0;
-      if (!maySleep && areSeatsHeld(ledger)) void this.#tellAfterQuiet(keeperLimits.quietMsMax);
+      if (!maySleep && ledger.areSeatsHeld()) void this.#tellAfterQuiet(keeperLimits.quietMsMax);
     }
   }
 

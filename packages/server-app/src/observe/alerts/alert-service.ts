@@ -1,4 +1,5 @@
 import type { PeerId } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import type { Notice, StatusReport } from '@lic/protocol';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';
@@ -40,6 +41,7 @@ export class AlertService extends PeriodicTask {
   /** The deliveries in progress, by channel. */
   readonly #deliveries = new Map<string, Promise<void>>();
   #read: Promise<void> | undefined;
+  #sampling: Promise<void> | undefined;
   #isChecking = false;
 
   constructor(parts: AlertServiceParts) {
@@ -82,10 +84,10 @@ export class AlertService extends PeriodicTask {
   }
 
   protected run(): number {
-    const { options, demand, logger } = this.#parts;
+    const { options, logger } = this.#parts;
     const alerts = options.alerts?.();
     const registry = this.#registry;
-    demand.sample(new Set(registry.entries.filter(({ state }) => state === 'firing').map(({ notice }) => notice.id)));
+    this.#sampling ??= this.#sample();
     this.#sender.retain(this.#channels.filter((one) => registry.due(one).length + registry.repeated(one).length > 0));
     if (alerts === undefined || alerts.channels.length === 0) return pollMs.max;
     if (!this.#isChecking) {
@@ -99,12 +101,24 @@ export class AlertService extends PeriodicTask {
     return Math.min(Math.max(alerts.afterMs / 3, pollMs.min), pollMs.max);
   }
 
+  async #sample(): Promise<void> {
+    const { runtime, demand, logger } = this.#parts;
+    const firing = this.#registry.entries.filter(({ state }) => state === 'firing').map(({ notice }) => notice.id);
+    try {
+      await inSlices(runtime, demand.sample(new Set(firing)));
+    } catch (error) {
+      logger.error('could not sample the pools', { err: error });
+    }
+    this.#sampling = undefined;
+  }
+
   #readFile(): Promise<void> {
     this.#read ??= this.#file.read().then((entries) => this.#registry.merge(entries));
     return this.#read;
   }
 
   async #check(alerts: AlertOptions): Promise<void> {
+    await this.#sampling;
     await this.#readFile();
     if (!this.#isSender(await this.#share())) return this.#registry.pause();
     const report = await this.#parts.report();

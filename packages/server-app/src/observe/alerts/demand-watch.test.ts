@@ -31,14 +31,14 @@ function watching(changes: Partial<AlertOptions> = {}) {
     runtime: { monotonic: () => nowMs },
     clock: { stampMs: () => nowMs },
     options: { alerts: () => alerts },
-    ledger: { pools: () => current, summary: () => ({ licenseTimeMs: nowMs }) },
+    ledger: { walkPools: () => current, summary: () => ({ licenseTimeMs: nowMs }) },
   });
   const stay = (minutes: number, ...pools: readonly PoolView[]): readonly string[] => {
     const seen: string[] = [];
     current = pools;
     for (let minute = 0; minute < minutes; minute++) {
       nowMs += minuteMs;
-      watch.sample(firing);
+      Array.from(watch.sample(firing));
       const ids = watch.notices().map(({ id }) => id);
       if (ids.join() !== shown) seen.push(ids.join());
       shown = ids.join();

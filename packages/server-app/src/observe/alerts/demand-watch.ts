@@ -9,7 +9,7 @@ interface Parts {
   readonly runtime: Pick<ServerContext['runtime'], 'monotonic'>;
   readonly options: Pick<ServerContext['options'], 'alerts'>;
   readonly clock: Pick<ServerContext['clock'], 'stampMs'>;
-  readonly ledger: { pools(): readonly PoolView[]; summary(): Pick<LedgerSummary, 'licenseTimeMs'> };
+  readonly ledger: { walkPools(): Iterable<PoolView>; summary(): Pick<LedgerSummary, 'licenseTimeMs'> };
 }
 
 /** The time window of denials is divided into this many buckets. */
@@ -51,8 +51,8 @@ export class DemandWatch {
     this.#denials.set(atMs, counts.set(code, (counts.get(code) ?? 0) + times));
   }
 
-  /** Samples the pools, and forgets old denials. `firing` has the notice ids of the alerts that are firing. */
-  sample(firing: ReadonlySet<string>): void {
+  /** Samples the pools in steps, and forgets old denials. `firing` has the notice ids of the alerts that are firing. */
+  *sample(firing: ReadonlySet<string>): Generator<void, void> {
     const { runtime, ledger, clock } = this.#parts;
     const limits = this.#limits;
     if (limits === undefined) {
@@ -60,7 +60,11 @@ export class DemandWatch {
       this.#busy.clear();
       return;
     }
-    const pools = ledger.pools();
+    const pools: PoolView[] = [];
+    for (const pool of ledger.walkPools()) {
+      pools.push(pool);
+      yield;
+    }
     const since = new Map(this.#full.map(({ name, sinceMs }) => [name, sinceMs]));
     this.#full = pools
       .filter(({ free, count }) => free === 0 && count !== 0)

@@ -22,7 +22,7 @@ async function triad(options: ClusterOptions = {}, prepare = (_cluster: Cluster)
   const actions = async () => {
     const answer = await ask({ verb: 'usage' });
     const records = verbResults.usage.parse('result' in answer && answer.result).lines.map((line) => JSON.parse(line));
-    return describeActions(records.filter(({ kind }) => kind === 'act')).map(({ text }) => text);
+    return [...describeActions(records.filter(({ kind }) => kind === 'act'))].map(({ text }) => text);
   };
   return { cluster, ask, find, actions };
 }

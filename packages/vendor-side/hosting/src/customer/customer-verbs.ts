@@ -11,6 +11,7 @@ export const customerVerbs: readonly Verb[] = [
   'denials',
   'users',
   'groups',
+  'rules',
   'explain',
   'revoke',
   'remove',

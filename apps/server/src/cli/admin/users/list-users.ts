@@ -1,17 +1,24 @@
+import { allUserKeys } from '@lic/http-api/internal/users';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../../output/print.ts';
 import { momentText } from '../../../output/readable.ts';
-import { type AdminOptions, administering, printAnswer } from '../admin.ts';
-import { warnOfLicenseKey } from './user-requests.ts';
+import { type AdminOptions, type Ask, administering, printAnswer } from '../admin.ts';
+import { askingUsers, warnOfLicenseKey } from './user-requests.ts';
 
 type User = VerbResult<'userKeys'>['users'][number];
 
 /** `lic user list`. */
 export function listUsers(options: AdminOptions): Promise<number> {
   return administering(options, async (ask) => {
-    const answer = await ask({ verb: 'userKeys' });
-    const result = verbResults.userKeys.parse(answer.result);
-    printAnswer(answer, options, () => printUsers(result.users));
+    let message = '';
+    // The message of the last page counts all keys.
+    const askAndNote: Ask = async (request) => {
+      const answer = await ask(request);
+      message = answer.message;
+      return answer;
+    };
+    const result = verbResults.userKeys.parse(await allUserKeys(askingUsers(askAndNote)));
+    printAnswer({ message, result }, options, () => printUsers(result.users));
     warnOfLicenseKey(result);
     return 0;
   });
