@@ -72,6 +72,14 @@ describe('signLicense', () => {
     expect((await refusal(signLicense(wrong))).code).toBe('KEY_INVALID');
   });
 
+  it('writes each feature of a large license on one line', { tags: 'slow' }, async () => {
+    const features = Array.from({ length: 1000 }, (_, at) => ({ name: `f${at}`, version: '1.0', count: 1 }));
+    const { privateKeyPem } = sampleVendor;
+    const text = await signLicense({ ...options, privateKeyPem, terms: sampleTerms({ features }) });
+    expect(text).toContain('\n{"name":"f1","version":"1.0","count":1},\n');
+    expect(parseLicense(text).features).toEqual(features);
+  });
+
   it('signs nothing that would be refused', { tags: 'slow' }, async () => {
     const { privateKeyPem } = sampleVendor;
     const servers = options.terms.servers.slice(1);

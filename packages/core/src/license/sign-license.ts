@@ -47,7 +47,7 @@ const signedBytes = (license: Omit<License, 'signature'> & { signature: Omit<Lic
  * Signs terms.
  *
  * @returns The text of the license file: indented JSON with its keys in the documented order, and a line break at the
- * end. A license that would be too large has each feature on one line. With Ed25519 the same input gives the same text; RSA-PSS signatures differ each time.
+ * end. A large license has each feature on one line. With Ed25519 the same input gives the same text; RSA-PSS signatures differ each time.
  * @throws `LICENSE_INVALID` if the terms or the resulting license are invalid; `KEY_INVALID`.
  */
 export const signLicense = async (options: SignLicenseOptions): Promise<string> => {
