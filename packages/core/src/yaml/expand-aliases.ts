@@ -9,7 +9,7 @@ export const aliasValuesMax = 2_500_000;
 const charsPerValue = 32;
 
 /** An alias that can't be expanded, and why, as a sentence. */
-export interface AliasProblem {
+interface AliasProblem {
   readonly alias: Alias;
   readonly message: string;
 }

@@ -4,7 +4,7 @@ import { ledgerLimits } from '../contract/limits.ts';
 import type { PolicyCommand, PolicyPartCommand } from './commands.ts';
 
 /** A command that applies a policy or a part of it, without its time. */
-export type UnstampedPolicyCommand = Omit<PolicyCommand, 'at'> | Omit<PolicyPartCommand, 'at'>;
+type UnstampedPolicyCommand = Omit<PolicyCommand, 'at'> | Omit<PolicyPartCommand, 'at'>;
 
 /** The size of a policy and its parsed rules as one command. */
 export function policyBytes(text: string, document: PolicyDocument): number {
