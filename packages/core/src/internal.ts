@@ -174,6 +174,7 @@ export { hasWildcard, isPatternSubject, patternCount } from './policy/patterns.t
 export { isPriceOf, priceOf } from './policy/prices.ts';
 export { reorderedReservations } from './policy/reservation-order.ts';
 export { StaleRules } from './policy/stale-rules.ts';
+export { withoutQualifiers } from './policy/user-domains.ts';
 export type { UserGroup } from './policy/user-groups.ts';
 export { UserNames } from './policy/user-names.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';

@@ -3,7 +3,7 @@ import { entryOf } from '../records/seat-records.ts';
 import type { LongHold } from '../tracking/shortages.ts';
 import { instant } from './calendar.ts';
 import type { Row } from './rows.ts';
-import { visitUses, type Whose } from './uses.ts';
+import { selectedUsers, type Whose } from './uses.ts';
 import { Zone } from './zone.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
@@ -38,10 +38,10 @@ export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): U
 
 function holdsByUser({ totals }: Row, whose: Whose): LongHold[][] {
   if (totals.longHolds.size === 0) return [];
-  const [selected, byUser] = [new Set<string>(), new Map<string, LongHold[]>()];
-  visitUses(totals, whose, (_, { user }) => selected.add(user));
+  const isSelected = selectedUsers(totals, whose, () => true);
+  const byUser = new Map<string, LongHold[]>();
   for (const hold of totals.longHolds.values())
-    if (selected.has(hold.user)) entryOf(byUser, `${hold.isBorrow} ${hold.user}`, () => []).push(hold);
+    if (isSelected(hold.user)) entryOf(byUser, `${hold.isBorrow} ${hold.user}`, () => []).push(hold);
   return [...byUser.keys()].sort().map((key) => byUser.get(key)!);
 }
 

@@ -1,9 +1,8 @@
 import { compareVersions } from '@lic/core';
 import type { FeatureKind } from '@lic/protocol/api';
-import { entryOf } from '../records/seat-records.ts';
 import type { StoredGauge } from '../tracking/gauges.ts';
 import { isVersion, rowKey } from '../tracking/terms.ts';
-import { RowTotals } from '../tracking/totals.ts';
+import type { RowTotals } from '../tracking/totals.ts';
 import type { Tally } from '../tracking/tracker.ts';
 
 /** A pool, or a feature that one serves: its figures, and its state at the end of the report. */
@@ -23,8 +22,7 @@ export function rowsOf({ totals, state }: Tally): readonly Row[] {
     const key = rowKey(id);
     const pool = id.pool && rows.get(rowKey(id.pool));
     const kind = terms.kind === 'floating' && count.licensed === null ? 'uncounted' : terms.kind;
-    const figures = entryOf(totals.rows, key, () => new RowTotals(key, id));
-    const row = { ...gauge, kind, totals: figures, pool, members: [] } satisfies Row;
+    const row = { ...gauge, kind, totals: totals.row(key, id), pool, members: [] } satisfies Row;
     pool?.members.push(row);
     rows.set(key, row);
   }

@@ -12,8 +12,20 @@ class Share {
   units = 0;
   grants = 0;
   longestMs = 0;
-  /** A user's hosts, or the users of a group or project. */
-  readonly names = new Set<string>();
+  /** Of a user's hosts, or of the users of a group or project. Most shares have one, and need no set. */
+  #firstName: string | undefined;
+  #otherNames: Set<string> | undefined;
+
+  get names(): number {
+    return this.#firstName === undefined ? 0 : 1 + (this.#otherNames?.size ?? 0);
+  }
+
+  addName(name: string): void {
+    this.#firstName ??= name;
+    if (name === this.#firstName) return;
+    this.#otherNames ??= new Set();
+    this.#otherNames.add(name);
+  }
 
   add(use: Use, part: number): this {
     this.seatMs += part * use.seatMs;
@@ -40,14 +52,14 @@ class Shares {
   }
 
   add(use: Use, person: Person, part: number, group: string | undefined): void {
-    const { names: hosts } = entryOf(this.users, person.user, newShare).add(use, part);
-    for (const host of hostsOf(use)) hosts.add(host);
-    entryOf(this.projects, person.project, newShare).add(use, part).names.add(person.user);
+    const own = entryOf(this.users, person.user, newShare).add(use, part);
+    for (const host of hostsOf(use)) own.addName(host);
+    entryOf(this.projects, person.project, newShare).add(use, part).addName(person.user);
     const payers = group === undefined ? payersOf(person) : [group];
     for (const payer of payers)
       entryOf(this.groups, payer, newShare)
         .add(use, part / payers.length)
-        .names.add(person.user);
+        .addName(person.user);
   }
 }
 
@@ -88,10 +100,10 @@ export function sharesOf(rows: readonly Row[], whose: Whose): Required<Pick<Usag
   };
   return {
     users: list('users', (common, user, { names, heldMs, longestMs }) =>
-      Object.assign(common, { user, hosts: names.size, heldMs: Math.round(heldMs), longestMs }),
+      Object.assign(common, { user, hosts: names, heldMs: Math.round(heldMs), longestMs }),
     ),
-    groups: list('groups', (common, group, { names }) => Object.assign(common, { group, users: names.size })),
-    projects: list('projects', (common, project, { names }) => Object.assign(common, { project, users: names.size })),
+    groups: list('groups', (common, group, { names }) => Object.assign(common, { group, users: names })),
+    projects: list('projects', (common, project, { names }) => Object.assign(common, { project, users: names })),
   };
 }
 

@@ -17,7 +17,7 @@ export function joinSpellings(totals: Totals, userKey: (user: string) => string)
   for (const row of totals.rows.values()) {
     for (const [person, use] of [...row.uses]) {
       if (!renamed.has(person.user)) continue;
-      addUse(row.useOf(totals.person(nameOf(person.user), person.project, person.groups)), use);
+      addUse(row.useOf(totals.person({ ...person, user: nameOf(person.user) }, row)), use);
       row.uses.delete(person);
     }
     row.waits = row.waits.map((wait) => ({ ...wait, user: nameOf(wait.user) }));

@@ -30,6 +30,6 @@ export function addUnknownGrants({ totals, state }: Tally, rows: readonly Row[])
     const scale = claimedMs > pool.unknownMs ? pool.unknownMs / claimedMs : 1;
     for (const { use, seatMs } of claims) use.seatMs += scale * seatMs;
     if (state.isPartial && claimedMs < pool.unknownMs)
-      pool.useOf(totals.person('', '', [])).seatMs += pool.unknownMs - claimedMs;
+      pool.useOf(totals.person({ user: '', project: '', groups: [] })).seatMs += pool.unknownMs - claimedMs;
   }
 }

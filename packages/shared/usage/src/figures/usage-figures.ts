@@ -14,7 +14,7 @@ import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
 import { sizingOf } from './sizing.ts';
 import { joinSpellings } from './spellings.ts';
 import { addUnknownGrants } from './unknown-grants.ts';
-import { visitUses, type Whose } from './uses.ts';
+import { selectedUsers, type Whose } from './uses.ts';
 import { Zone } from './zone.ts';
 
 /** A summary with more periods of all its features leaves out the idle ones, so that its size follows the use. */
@@ -70,6 +70,7 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
     ...(detail !== undefined && { incidents: [...totals.incidents.all] }),
     cut: false,
     ...omissions,
+    ...(totals.names.folded.length > 0 && { folded: totals.names.folded }),
     skipped: totals.skipped,
     missing: totals.missing,
   };
@@ -138,9 +139,9 @@ function unitsOf(listed: ReadonlyMap<Row, FeatureUse>, options: FigureOptions): 
 function longestWaits(rows: readonly RowTotals[], whose: Whose): Wait[] {
   return rows
     .flatMap((row) => {
-      const users = new Set<string>();
-      if (row.waits.length > 0) visitUses(row, whose, ({ waits }, { user }) => waits > 0 && users.add(user));
-      return row.waits.filter(({ user }) => users.has(user));
+      if (row.waits.length === 0) return [];
+      const isSelected = selectedUsers(row, whose, ({ waits }) => waits > 0);
+      return row.waits.filter(({ user }) => isSelected(user));
     })
     .sort((a, b) => b.waitedMs - a.waitedMs)
     .slice(0, waitsShown);

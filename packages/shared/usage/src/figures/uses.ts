@@ -24,6 +24,18 @@ export function visitUses(
   }
 }
 
+/** Tells whether a user of a row is selected. Without a selection, that includes those beyond the limit of names. */
+export function selectedUsers(
+  row: RowTotals,
+  whose: Whose,
+  isWanted: (use: Use) => boolean,
+): (user: string) => boolean {
+  if ((whose.user ?? whose.group) === undefined) return () => true;
+  const users = new Set<string>();
+  visitUses(row, whose, (use, { user }) => isWanted(use) && users.add(user));
+  return (user) => users.has(user);
+}
+
 /** Whether seats or units were used, and not only asked for. */
 export const isUsed = ({ host, seatMs, units }: Use): boolean => host !== undefined || seatMs > 0 || units !== 0;
 

@@ -60,17 +60,18 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
   const reader: DirectoryReader = {
     async summary(query) {
       if (query.isWhole !== true) return pages.page(query);
-      const { nowMs, fewer, inForce } = query;
+      const { nowMs, fewer, user } = query;
+      const cache = await open(query);
       const span = spanOf(query);
-      const counted = await tally(await open(query), { span, nowMs, people: true, series: needsSeries(query) });
+      const counted = await tally(cache, { span, nowMs, user, people: true, series: needsSeries(query) });
       const isUpToDate = counted.recorded !== undefined && counted.recorded.toMs < span.toMs;
-      const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(await open(query), query);
+      const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(cache, query);
       const figures = figuresOf(counted, span, query, terms);
-      if (query.check === 'chain') figures.isChainBroken = await isChainBroken(await open(query));
+      if (query.check === 'chain') figures.isChainBroken = await isChainBroken(cache);
       if (fewer !== undefined) {
         const pools = new FewerSeatsByPool(span, fewer);
         const features = figures.pools.map(({ feature }) => feature);
-        await reader.replay({ span, features, inForce }, (record) => pools.take(record));
+        await replay(cache, { span, features }, (record) => pools.take(record));
         pools.addTo(figures, terms.userKey);
       }
       const past = pricedPast(counted.totals, terms, query);
@@ -114,11 +115,12 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
         total++;
         if (rows.push(event) > 2 * (offset + limit) + queryLimits.rowsMax) rows = newest();
       };
-      const { userKey } = await newestTerms(await open(query), query);
+      const cache = await open(query);
+      const { userKey } = await newestTerms(cache, query);
       const key = userKey(user);
       const isUser = (name: string): boolean => userKey(name) === key;
-      await tally(await open(query), {
-        ...{ span: spanOf(query), nowMs, people: false, series: false },
+      await tally(cache, {
+        ...{ span: spanOf(query), nowMs, user, people: false, series: false },
         onEvent: (name, event) => isUser(name) && add(event),
         onSummary: async (summary) => (await summary.eventsOf(user, isUser)).forEach(add),
       });

@@ -12,8 +12,10 @@ import { Totals } from '../tracking/totals.ts';
 import { type InForce, initialState, stateOf, type TrackerState } from '../tracking/tracker-state.ts';
 import { shiftsOfFiles } from './file-shifts.ts';
 import { filesOf, type ReadOptions } from './record-files.ts';
-import { digestOfFile, digestOfState, Summary, summarize, visitLines } from './summary.ts';
-import { SummaryFile, stateFormatMin } from './summary-file.ts';
+import { type KeptOpening, keptOpening, type StateLink, stateAt } from './stored-states.ts';
+import { Summarizer } from './summarizer.ts';
+import { digestOfFile, digestOfState, Summary, visitLines } from './summary.ts';
+import { SummaryFile } from './summary-file.ts';
 
 /** The directory of the summaries, within that of the record. */
 const cacheFolder = 'summaries';
@@ -43,6 +45,21 @@ export interface RecordFile {
 
 type Listed = Omit<RecordFile, 'opening' | 'summary'>;
 
+/** The state before a file. */
+interface Opening {
+  readonly link: StateLink;
+  readonly digest: string;
+  readonly changeCharsLeft: number;
+  /** The one that has read the previous file, unless its summary was found. */
+  readonly summarizer?: Summarizer | undefined;
+}
+
+/** A summary that was just made, and what made it. */
+interface Made {
+  readonly file: SummaryFile;
+  readonly summarizer: Summarizer;
+}
+
 /**
  * The files of a record with their summaries, which are made when they are first needed. A summary is used only for the
  * content and after the state that it was made from, so the cache may be deleted at any time.
@@ -52,12 +69,15 @@ export class SummaryCache {
   readonly #folder: string;
   readonly #mayWrite: boolean;
   readonly #inForce: InForce | undefined;
+  readonly #kept: KeptOpening | undefined;
 
   private constructor(files: readonly Listed[], mayWrite: boolean, inForce: InForce | undefined) {
     this.files = files;
     this.#folder = join(dirname(files[0]?.path ?? ''), cacheFolder);
     this.#mayWrite = mayWrite;
     this.#inForce = inForce;
+    const [oldest] = files;
+    if (oldest !== undefined && oldest.first !== 1) this.#kept = keptOpening(this.#folder, oldest.name);
   }
 
   /** Lists the record, and deletes the summaries of files that are gone, with the names in them. */
@@ -96,14 +116,16 @@ export class SummaryCache {
 
   /** Yields the files in order. Stop early to leave later ones unread. */
   async *walk(): AsyncGenerator<RecordFile> {
-    let previous: Summary | undefined;
+    let next: Opening | undefined;
     for (const file of this.files) {
-      const before = previous;
-      const first = before === undefined ? await this.#firstOpening(file) : undefined;
-      const opening = async () => first ?? before!.state('closing');
-      const digest = before?.facts.closing ?? digestOfState(first!);
-      previous = file === this.files.at(-1) ? undefined : await this.#summaryOf(file, opening, digest);
-      yield { ...file, opening, summary: previous };
+      const opening = next ?? (await this.#firstOpening(file));
+      const { link } = opening;
+      const found = file === this.files.at(-1) ? undefined : await this.#summaryOf(file, opening);
+      yield { ...file, opening: () => stateAt(link), summary: found?.summary };
+      if (found === undefined) return;
+      const { summary, summarizer } = found;
+      const { closing: digest, changeCharsLeft = 0 } = summary.facts;
+      next = { link: await summary.closing(link), digest, changeCharsLeft, summarizer };
     }
   }
 
@@ -115,46 +137,69 @@ export class SummaryCache {
     );
     const make = async () => {
       const totals = new Totals(summaries[0]?.facts.span?.fromMs ?? Number.NEGATIVE_INFINITY);
-      for (const summary of summaries) await summary.addTo(totals, { people: true, series: true });
-      const facts = { ...summaries[0]!.facts, digest, incidents: [...totals.incidents.all] };
-      return SummaryFile.make(path, { facts, sections: { ...storeTotals(totals) }, mayWrite: this.#mayWrite });
+      const lacksPeople = (): boolean => totals.names.folded.length > 0;
+      for (const summary of summaries) await summary.addTo(totals, { people: !lacksPeople(), series: true });
+      const facts = {
+        ...summaries[0]!.facts,
+        digest,
+        incidents: [...totals.incidents.all],
+        lacksPeople: lacksPeople(),
+      };
+      const { people, uses, ...rest } = storeTotals(totals);
+      const sections = facts.lacksPeople ? rest : { ...rest, people, uses };
+      return SummaryFile.make(path, { facts, sections, mayWrite: this.#mayWrite });
     };
     const stored = SummaryFile.open(path);
     return new Summary(stored?.header.digest === digest ? stored : await make(), make);
   }
 
-  async #summaryOf(file: Listed, opening: RecordFile['opening'], openingDigest: string): Promise<Summary> {
+  async #summaryOf(
+    file: Listed,
+    { summarizer, ...opening }: Opening,
+  ): Promise<{ readonly summary: Summary; readonly summarizer?: Summarizer }> {
     const { path, name } = file;
     const shifts = digestOfShifts(file);
     const { size, mtimeMs, ctimeMs, ino } = statSync(path);
     const stamp = `${size} ${mtimeMs} ${ctimeMs} ${ino}`;
     const [target, mayWrite] = [join(this.#folder, name), this.#mayWrite];
     const isSeeded = this.#inForce !== undefined;
-    const make = () =>
-      once(`${target} ${stamp} ${openingDigest} ${shifts}`, async () => {
-        const { facts, sections } = await summarize(path, await opening(), file.shifts);
-        return SummaryFile.make(target, { facts: { ...facts, stamp, isSeeded, shifts }, sections, mayWrite });
+    const make = (running?: Summarizer) =>
+      once(`${target} ${stamp} ${opening.digest} ${shifts}`, async () => {
+        const { link, digest, changeCharsLeft } = opening;
+        const maker = running?.isAt(digest) === true ? running : new Summarizer(await stateAt(link));
+        const made = await maker.summarize({ ...file, opening: digest, changeCharsLeft });
+        const sections = file === this.files[0] ? { opening: await stateAt(link), ...made.sections } : made.sections;
+        const facts = { ...made.facts, stamp, isSeeded, shifts };
+        return { file: await SummaryFile.make(target, { facts, sections, mayWrite }), summarizer: maker };
       });
+    const remake = async () => (await make()).file;
     const stored = SummaryFile.open(target);
-    if (stored?.header.opening !== openingDigest || stored.header.shifts !== shifts)
-      return new Summary(await make(), make);
+    const fits = stored?.header.opening === opening.digest && stored.header.shifts === shifts;
+    if (!fits || (stored.header.stamp !== stamp && stored.header.digest !== (await digestOfFile(path)))) {
+      const made = await make(summarizer);
+      return { summary: new Summary(made.file, remake), summarizer: made.summarizer };
+    }
     const facts = { stamp, isSeeded: isSeeded || stored.header.isSeeded };
-    if (stored.header.stamp !== stamp && stored.header.digest !== (await digestOfFile(path)))
-      return new Summary(await make(), make);
     const isOutdated =
       stored.header.stamp !== stamp || (facts.isSeeded !== stored.header.isSeeded && path === this.files[0]?.path);
-    return new Summary(isOutdated && mayWrite ? await stored.with(facts).catch(make) : stored, make);
+    return { summary: new Summary(isOutdated && mayWrite ? await stored.with(facts).catch(remake) : stored, remake) };
+  }
+
+  async #firstOpening(file: Listed): Promise<Opening> {
+    const state = await this.#firstState(file);
+    // The digest of a state that was stored as changes is that of those changes.
+    const digest = state === this.#kept?.state ? this.#kept.summary.header.opening : digestOfState(state);
+    return { link: { read: async () => state }, digest, changeCharsLeft: 0 };
   }
 
   /**
-   * The state before the oldest file. If retention has deleted the files before it, its summary still has that state.
+   * The state before the oldest file. If retention has deleted the files before it, the summaries still have that state.
    * Otherwise the server knows what is in force, which was so throughout unless the record has a change.
    */
-  async #firstOpening(file: Listed): Promise<TrackerState> {
-    const { name, first } = file;
+  async #firstState(file: Listed): Promise<TrackerState> {
+    const { first } = file;
     if (first === 1) return initialState;
-    const stored = SummaryFile.open(join(this.#folder, name), stateFormatMin);
-    const kept = await (stored && new Summary(stored, async () => stored).state('opening').catch(() => undefined));
+    const { state: kept, summary: stored } = this.#kept ?? {};
     // After a gap, the state is that of records that are long gone.
     const follows = kept?.last === undefined || kept.last.n === first - 1;
     // A reset may have shown since that its dates are wrong.
@@ -197,8 +242,15 @@ export class SummaryCache {
     return found;
   }
 
+  /** Puts the state before the oldest file into its summary. Returns false if the summaries before it are still needed. */
+  async #saveOpening(): Promise<boolean> {
+    if (this.#kept === undefined || 'opening' in this.#kept.summary.header.sections) return true;
+    const saved = await this.#kept.summary.with({}, { opening: this.#kept.state }).catch(() => undefined);
+    return saved?.isInMemory === false;
+  }
+
   async #prune(): Promise<void> {
-    if (!this.#mayWrite) return;
+    if (!this.#mayWrite || !(await this.#saveOpening())) return;
     const needed = new Set(this.files.flatMap(({ name }) => [name, monthOf(name)]));
     const gone = (await readdir(this.#folder).catch(() => [])).filter((name) => !needed.has(name));
     const newestMs = statSync(this.files.at(-1)!.path).mtimeMs;
@@ -225,10 +277,10 @@ function shiftsBetween(shifts: readonly Shift[], first: number, next = Number.PO
 const digestOfShifts = ({ shifts }: Listed): string | undefined =>
   shifts.length === 0 ? undefined : sha256Hex(shifts.join());
 
-const beingMade = new Map<string, Promise<SummaryFile>>();
+const beingMade = new Map<string, Promise<Made>>();
 
 /** Queries that run at the same time share the work of making a summary. */
-const once = (key: string, make: () => Promise<SummaryFile>): Promise<SummaryFile> =>
+const once = (key: string, make: () => Promise<Made>): Promise<Made> =>
   entryOf(beingMade, key, () => make().finally(() => beingMade.delete(key)));
 
 /** The month of a file's name. */

@@ -25,6 +25,10 @@ const headerSchema = z.object({
   /** Digests of the states before and after the file. A summary is valid only after the state that it was made from. */
   opening: z.string(),
   closing: z.string(),
+  /** How much later summaries may store as changes of the state, before one stores it whole again. */
+  changeCharsLeft: z.number().optional(),
+  /** Of a month: it has too many names, so it leaves its people to the summaries of its files. */
+  lacksPeople: z.boolean().optional(),
   /** A digest of the corrections of its records' dates, which a later reset of license time changes. */
   shifts: z.string().optional(),
   /** What the server knows to be in force was considered for the state before the file. */
@@ -85,16 +89,8 @@ export class SummaryFile {
 
   /** Writes a summary, if that is allowed and possible. */
   static async make(path: string, content: { facts: Facts; sections: Sections; mayWrite: boolean }) {
-    const sections: Header['sections'] = {};
-    let at = 0;
-    const parts = Object.entries(content.sections).map(([name, value]) => {
-      const part =
-        value instanceof Uint8Array ? gzipSync(value, { level: 0 }) : gzipSync(JSON.stringify(value), { level: 1 });
-      sections[name] = [at, part.length];
-      at += part.length;
-      return part;
-    });
-    const made = new SummaryFile(path, { format, ...content.facts, sections }, Buffer.concat(parts));
+    const { sections, body } = packed(content.sections, 0);
+    const made = new SummaryFile(path, { format, ...content.facts, sections }, body);
     return content.mayWrite ? made.#saved() : made;
   }
 
@@ -102,10 +98,12 @@ export class SummaryFile {
     return this.#body !== undefined;
   }
 
-  /** The same summary with other facts. Throws if it can't be read. */
-  async with(facts: Partial<Facts>): Promise<SummaryFile> {
-    const length = Object.values(this.header.sections).reduce((sum, [, bytes]) => sum + bytes, 0);
-    return new SummaryFile(this.#path, { ...this.header, ...facts }, this.#read(0, length)).#saved();
+  /** The same summary with other facts, and with further sections. Throws if it can't be read. */
+  async with(facts: Partial<Facts>, more: Sections = {}): Promise<SummaryFile> {
+    const length = Object.values(this.header.sections).reduce((end, [at, bytes]) => Math.max(end, at + bytes), 0);
+    const { sections, body } = packed(more, length);
+    const header = { ...this.header, ...facts, sections: { ...this.header.sections, ...sections } };
+    return new SummaryFile(this.#path, header, Buffer.concat([this.#read(0, length), body])).#saved();
   }
 
   /** Undefined if there is no such section. Throws if it is damaged, or if the file was replaced or deleted. */
@@ -136,6 +134,24 @@ export class SummaryFile {
     }
   }
 }
+
+/** Compresses sections, which will be at `start` in a summary's body. */
+function packed(content: Sections, start: number): { readonly sections: Header['sections']; readonly body: Buffer } {
+  const sections: Header['sections'] = {};
+  let at = start;
+  const parts = Object.entries(content).map(([name, value]) => {
+    const part =
+      value instanceof Uint8Array ? gzipSync(value, { level: 0 }) : gzipSync(JSON.stringify(value), { level: 1 });
+    sections[name] = [at, part.length];
+    at += part.length;
+    return part;
+  });
+  return { sections, body: Buffer.concat(parts) };
+}
+
+/** This program wrote the section, in the format that the header states, and its checksum has been verified. */
+export const jsonIn = <Value>(section: Buffer | undefined): Value | undefined =>
+  section && (JSON.parse(section.toString()) as Value);
 
 function withFile<Result>(path: string, use: (read: (at: number, length: number) => Buffer) => Result): Result {
   const file = openSync(path, 'r');

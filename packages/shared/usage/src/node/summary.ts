@@ -3,24 +3,22 @@ import { crc32 } from 'node:zlib';
 import { sha256Hex } from '@lic/core';
 import { foldCase, parseUsageLine } from '@lic/core/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
-import { type AdminAction, adminActionOf } from '../records/admin-actions.ts';
-import { entryOf } from '../records/seat-records.ts';
-import { userOf } from '../records/user-of.ts';
-import type { Shift } from '../time/shifts.ts';
-import { type PlacedRecord, Timeline } from '../time/timeline.ts';
-import { addStored, type StoredTotals, storeTotals } from '../tracking/stored-totals.ts';
-import { Totals } from '../tracking/totals.ts';
-import { Tracker } from '../tracking/tracker.ts';
+import type { AdminAction } from '../records/admin-actions.ts';
+import type { PlacedRecord, Timeline } from '../time/timeline.ts';
+import { isChange, type StateChange } from '../tracking/state-change.ts';
+import { addStored, type StoredTotals } from '../tracking/stored-totals.ts';
+import type { Totals } from '../tracking/totals.ts';
+import type { Tracker } from '../tracking/tracker.ts';
 import type { TrackerState } from '../tracking/tracker-state.ts';
-import { FileChain } from './file-chain.ts';
 import { linesOfPaths } from './record-files.ts';
-import type { Facts, Sections, SummaryFile } from './summary-file.ts';
+import type { StateLink } from './stored-states.ts';
+import { type Facts, jsonIn, type SummaryFile } from './summary-file.ts';
 
 export const always = { fromMs: Number.NEGATIVE_INFINITY, toMs: Number.POSITIVE_INFINITY } as const;
 
 /** The histories of users are stored in this many sections, so that a query parses few rows of other users. */
 const eventSections = 32;
-const eventSectionOf = (user: string): string => `events${crc32(foldCase(user)) % eventSections}`;
+export const eventSectionOf = (user: string): string => `events${crc32(foldCase(user)) % eventSections}`;
 
 /** The parts of the totals that a query needs, apart from those of the pools. */
 export interface Parts {
@@ -43,8 +41,11 @@ export class Summary {
     return this.#file.header;
   }
 
-  state(which: 'opening' | 'closing'): Promise<TrackerState> {
-    return this.#json<TrackerState>(which).then((state) => state!);
+  /** Leads to the state after its file. */
+  async closing(before: StateLink): Promise<StateLink> {
+    const read = async () => (await this.#json<TrackerState | StateChange>('closing'))!;
+    if (!this.#file.isInMemory) return { read, before };
+    return linkTo(await read(), before);
   }
 
   async addTo(totals: Totals, parts: Parts): Promise<void> {
@@ -69,10 +70,8 @@ export class Summary {
     return section.flatMap(([name, events]) => (isUser(name) ? events : []));
   }
 
-  /** This program wrote the section, in the format that the header states, and its checksum has been verified. */
   async #json<Value>(name: string): Promise<Value | undefined> {
-    const bytes = await this.#bytes(name);
-    return bytes && (JSON.parse(bytes.toString()) as Value);
+    return jsonIn<Value>(await this.#bytes(name));
   }
 
   async #bytes(name: string): Promise<Buffer | undefined> {
@@ -85,6 +84,12 @@ export class Summary {
     }
   }
 }
+
+/** Keeps no summary in memory, and no state that is not needed. */
+const linkTo = (part: TrackerState | StateChange, before: StateLink): StateLink => ({
+  read: async () => part,
+  ...(isChange(part) && { before }),
+});
 
 export const digestOfState = (state: TrackerState): string => sha256Hex(JSON.stringify(state));
 
@@ -102,7 +107,7 @@ export function track(path: string, tracker: Tracker, timeline: Timeline): Promi
 }
 
 /** Returns the record, undefined if the line is none, or null if it is after the tracker's time. */
-function trackLine(tracker: Tracker, timeline: Timeline, text: string): PlacedRecord | undefined | null {
+export function trackLine(tracker: Tracker, timeline: Timeline, text: string): PlacedRecord | undefined | null {
   const line = parseUsageLine(text);
   const record = line && timeline.place(line);
   if (record === undefined) tracker.skip();
@@ -119,41 +124,4 @@ export async function digestOfFile(path: string, visit?: (text: string) => void)
     return true;
   });
   return hash.digest('hex');
-}
-
-/** Reads a finished record file. */
-export async function summarize(path: string, opening: TrackerState, shifts: readonly Shift[]) {
-  const totals = new Totals(opening.last?.atMs ?? Number.NEGATIVE_INFINITY);
-  const [actions, events] = [[] as AdminAction[], new Map<string, UserEvent[]>()];
-  const onEvent = (user: string, event: UserEvent) => entryOf(events, user, () => []).push(event);
-  const tracker = new Tracker({ span: always, totals, state: opening, onEvent });
-  const timeline = new Timeline(shifts, opening.last);
-  const chain = new FileChain();
-  const users = new Set<string>();
-  const digest = await digestOfFile(path, (text) => {
-    chain.take(text);
-    const record = trackLine(tracker, timeline, text);
-    const action = record && adminActionOf(record);
-    if (action) actions.push(action);
-    const user = record && userOf(record);
-    if (user) users.add(user);
-  });
-  const closing = tracker.pause();
-  const byUser = new Map<string, unknown[]>();
-  for (const entry of events) entryOf(byUser, eventSectionOf(entry[0]), () => []).push(entry);
-  const [fromMs, toMs] = [tracker.firstMs, closing.last?.atMs];
-  const facts = {
-    ...{ digest, chain: chain.ends, opening: digestOfState(opening), closing: digestOfState(closing) },
-    span: fromMs === undefined || toMs === undefined ? null : { fromMs, toMs },
-    incidents: [...totals.incidents.all],
-  };
-  const sections: Sections = {
-    opening,
-    closing,
-    ...storeTotals(totals),
-    ...(users.size > 0 && { users: [...users] }),
-    ...(actions.length > 0 && { actions }),
-    ...Object.fromEntries(byUser),
-  };
-  return { facts, sections };
 }

@@ -1,14 +1,19 @@
 import type { TimeSpan } from '../records/selection.ts';
 import { Timeline } from '../time/timeline.ts';
 import type { EventListener } from '../tracking/books.ts';
+import { Names } from '../tracking/names.ts';
+import { rowKey } from '../tracking/terms.ts';
 import { Totals } from '../tracking/totals.ts';
 import { quarterMs, type Tally, Tracker } from '../tracking/tracker.ts';
+import type { TrackerState } from '../tracking/tracker-state.ts';
 import { type Parts, type Summary, track } from './summary.ts';
 import { monthOf, type SummaryCache } from './summary-cache.ts';
 
 export interface TallyOptions extends Parts {
   readonly span: TimeSpan;
   readonly nowMs: number;
+  /** Only this user's figures are wanted. */
+  readonly user?: string | undefined;
   /** Summaries have quarter hours. For any other resolution the records are read. */
   readonly bucketMs?: number;
   readonly onEvent?: EventListener;
@@ -22,7 +27,7 @@ export interface TallyOptions extends Parts {
  */
 export async function tally(cache: SummaryCache, options: TallyOptions): Promise<Tally> {
   const { span, nowMs, bucketMs = quarterMs, onEvent, onSummary } = options;
-  const totals = new Totals(span.fromMs);
+  const totals = new Totals(span.fromMs, new Names({ user: options.user }));
   const isWithoutPeople = !options.people && onEvent === undefined;
   let firstMs: number | undefined;
   let run = { month: '', summaries: [] as Summary[] };
@@ -30,7 +35,8 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
     const { summaries } = run;
     const isWhole =
       summaries.length > 1 && summaries.length === cache.files.filter(({ name }) => monthOf(name) === run.month).length;
-    for (const summary of isWhole ? [await cache.month(run.month, summaries)] : summaries)
+    const sum = isWhole ? await cache.month(run.month, summaries) : undefined;
+    for (const summary of sum === undefined || (options.people && sum.facts.lacksPeople) ? summaries : [sum])
       await summary.addTo(totals, options);
     run = { month, summaries: [] };
   };
@@ -43,6 +49,7 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
     }
     const isInside = !covered || (covered.fromMs >= span.fromMs && covered.toMs < span.toMs);
     if (summary !== undefined && isInside && bucketMs === quarterMs) {
+      if (name === cache.files[0]?.name) noteCounts(totals, await opening());
       if (monthOf(name) !== run.month) await addRun(monthOf(name));
       if (onSummary === undefined) run.summaries.push(summary);
       else await onSummary(summary);
@@ -56,4 +63,10 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
     tracker.pause();
   }
   return new Tracker({ span, totals }).end(nowMs);
+}
+
+/** Summaries have no rows for idle features, so the counts at the start come from the state. */
+function noteCounts(totals: Totals, { last, gauges }: TrackerState): void {
+  if (last !== undefined)
+    for (const { id, count } of gauges) totals.row(rowKey(id), id).noteCount(last.atMs, count.licensed);
 }

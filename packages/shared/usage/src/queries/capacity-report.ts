@@ -6,6 +6,7 @@ import type { TimeSpan } from '../records/selection.ts';
 import { type PricedPast, pricedPast } from '../renewal/priced-past.ts';
 import { HeldBack } from '../time/held-back.ts';
 import type { Shift } from '../time/shifts.ts';
+import { Names } from '../tracking/names.ts';
 import { termsIn } from '../tracking/policy-history.ts';
 import { Totals } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
@@ -35,7 +36,10 @@ export class CapacityReport {
     }, shifts);
     this.#query = query;
     this.span = spanOf(query);
-    this.#tracker = new Tracker({ span: this.span, totals: new Totals(this.span.fromMs) });
+    this.#tracker = new Tracker({
+      span: this.span,
+      totals: new Totals(this.span.fromMs, new Names({ user: query.user })),
+    });
     if (query.fewer !== undefined) this.#fewer = new FewerSeatsByPool(this.span, query.fewer);
   }
 

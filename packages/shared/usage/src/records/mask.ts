@@ -5,6 +5,9 @@ import { policyOf, userKeyUnder } from './policy-of.ts';
 /** The hex digits of a pseudonym. With a million names, one report in a few hundred has a collision. */
 const pseudonymChars = 12;
 
+/** The most pseudonyms that are remembered. Others are computed again. */
+const knownMax = 100_000;
+
 /** Fields that may contain names, and hashes, which would confirm a guessed name. */
 const revealing = ['note', 'text', 'about', 'project', 'label', 'request', 'hash', 'after'];
 
@@ -24,6 +27,7 @@ export function createMask(secret: string): (record: UnchainedRecord) => Unchain
   const pseudonym = (what: 'user' | 'host', name: string): string => {
     const key = `${what}\n${what === 'user' ? userKeyUnder(policy, name) : name}`;
     const mask = known.get(key) ?? `${what}-${sha256Hex(`${secret}\n${key}`).slice(0, pseudonymChars)}`;
+    if (known.size === knownMax) known.clear();
     known.set(key, mask);
     return mask;
   };

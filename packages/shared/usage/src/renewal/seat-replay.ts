@@ -1,6 +1,7 @@
 import { isEnd, isStart, type SeatRecord } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { HoldTimes } from '../tracking/hold-times.ts';
+import { nameLimits } from '../tracking/names.ts';
 
 /** A request for seats of the pool that was not granted at once. `count` is in seats or tokens of the pool. */
 export interface Wish {
@@ -179,7 +180,7 @@ export class SeatReplay {
   #countWait({ user, sinceMs, lostMs }: Waiting, atMs: number): void {
     const waitedMs = atMs - Math.max(sinceMs, this.#options.span.fromMs) - lostMs;
     if (waitedMs <= 0) return;
-    this.#people.add(user);
+    if (this.#people.size < nameLimits.usersMax) this.#people.add(user);
     this.#totals.waits++;
     this.#totals.waitedMs += waitedMs;
     this.#totals.longestMs = Math.max(this.#totals.longestMs, waitedMs);

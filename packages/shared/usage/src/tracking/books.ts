@@ -7,7 +7,7 @@ import type { Gauge } from './gauge.ts';
 import { Gauges } from './gauges.ts';
 import { type LostTime, noLostTime } from './lost-time.ts';
 import { PolicyHistory } from './policy-history.ts';
-import type { Person, Totals, Use } from './totals.ts';
+import type { Person, RowTotals, Totals, Use } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
 
 /** Receives the rows of users' histories, each when it ends. */
@@ -53,15 +53,25 @@ export class Books {
   /** The form of a name that is equal for all spellings of a user, under the present policy. */
   readonly userKey = (user: string): string => userKeyUnder(this.#policy, user);
 
-  personOf(user: string, project = ''): Person | undefined {
+  /** Forgets the people that were looked up. */
+  tidy(): void {
+    this.#people.clear();
+  }
+
+  personOf(gauge: Gauge, user: string, project = ''): Person | undefined {
     const { totals } = this;
     if (totals === undefined) return undefined;
+    const find = (row?: RowTotals) => totals.person({ user, project, groups: this.#policy?.groupsOf(user) ?? [] }, row);
+    if (gauge.pool.terms.isNamed === true && gauge.totals !== undefined) {
+      gauge.totals.isNamed = true;
+      return find(gauge.totals);
+    }
     const projects = entryOf(this.#people, user, () => new Map<string, Person>());
-    return entryOf(projects, project, () => totals.person(user, project, this.#policy?.groupsOf(user) ?? []));
+    return entryOf(projects, project, find);
   }
 
   useOf(gauge: Gauge, { user, project }: { readonly user: string; readonly project?: string }): Use | undefined {
-    const person = this.personOf(user, project);
+    const person = this.personOf(gauge, user, project);
     return person && gauge.totals?.useOf(person);
   }
 }

@@ -9,7 +9,7 @@ import { type LostTime, stamped } from './lost-time.ts';
 import { addTo, type Shortfall } from './needs.ts';
 import { pricedSinceMs } from './price-history.ts';
 import { type Payer, Refunds } from './refunds.ts';
-import { addDenials, addHost, addUnits } from './totals.ts';
+import { addDenials, addUnits } from './totals.ts';
 import type { QueuedRecord, TrackerState } from './tracker-state.ts';
 import type { Unmet } from './unmet-demand.ts';
 
@@ -61,6 +61,10 @@ export class DemandTracker {
       })),
       ...this.#refunds.store(atMs),
     };
+  }
+
+  tidy(atMs: number): void {
+    this.#refunds.tidy(atMs);
   }
 
   enqueue(record: QueuedRecord, atMs: number): void {
@@ -167,7 +171,7 @@ export class DemandTracker {
     gauge.note(atMs);
     this.#refunds.note(record, this.#books.policy?.groupsOf(user) ?? [], atMs);
     const use = this.#books.useOf(gauge, record);
-    if (use !== undefined) addHost(use, host);
+    if (use !== undefined) this.#books.totals?.addHost(use, host);
     this.#books.onEvent?.(user, { kind: 'units', at, feature, version, count, host, ...holderDetailsOf(record) });
   }
 
@@ -241,7 +245,9 @@ export class DemandTracker {
     if (gauge.terms.per !== undefined) gauge.level = Math.max(0, gauge.level + count);
     if (gauge.series !== undefined) gauge.series.at(atMs).units += count;
     const { user, project = '', groups } = payer;
-    const person = groups ? this.#books.totals?.person(user, project, groups) : this.#books.personOf(user, project);
+    const person = groups
+      ? this.#books.totals?.person({ user, project, groups })
+      : this.#books.personOf(gauge, user, project);
     const use = person && gauge.totals?.useOf(person);
     if (use !== undefined) addUnits(use, pricedSinceMs(this.#books.history.prices, consumedMs), count);
   }

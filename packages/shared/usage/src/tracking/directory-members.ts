@@ -11,8 +11,11 @@ export type StoredMembers = readonly (readonly [group: string, users: readonly s
 /** Follows who is in which directory group. */
 export class DirectoryMembers {
   readonly #groups: Map<string, Set<string>>;
+  /** The lists of the groups that have not changed since they were stored, so that a caller can tell by identity. */
+  readonly #stored: Map<string, readonly string[]>;
 
   constructor(stored: StoredMembers = []) {
+    this.#stored = new Map(stored);
     this.#groups = new Map(stored.map(([group, users]) => [group, new Set(users)]));
   }
 
@@ -21,19 +24,22 @@ export class DirectoryMembers {
   });
 
   take(record: MembersRecord): void {
+    this.#stored.delete(record.group);
     if (record.kind === 'membersDropped') this.#groups.delete(record.group);
     else this.#change(record, { joined: 'add', left: 'delete' });
   }
 
   /** Goes back to the members before a record. Those of a dropped group are unknown. */
   undo(record: MembersRecord): void {
+    this.#stored.delete(record.group);
     if (record.kind === 'membersDropped') this.#groups.delete(record.group);
     else this.#change(record, { joined: 'delete', left: 'add' });
   }
 
   /** Undefined without any group. */
   store(): StoredMembers | undefined {
-    return this.#groups.size === 0 ? undefined : [...this.#groups].map(([group, users]) => [group, [...users]]);
+    if (this.#groups.size === 0) return undefined;
+    return [...this.#groups].map(([group, users]) => [group, entryOf(this.#stored, group, () => [...users])]);
   }
 
   #change({ group, text }: { group: string; text?: string }, how: Record<'joined' | 'left', 'add' | 'delete'>): void {

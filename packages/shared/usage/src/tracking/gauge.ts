@@ -15,10 +15,29 @@ export interface Count {
   readonly inGrace?: true | undefined;
 }
 
+/** A time that is being counted. Only its busy rows and those with records get figures, so idle ones cost nothing. */
+export interface Stretch {
+  readonly totals: Totals;
+  readonly fromMs: number;
+  /** The resolution of the series. */
+  readonly bucketMs: number;
+  /** The gauges that count in it. The state of the others does not change. */
+  readonly opened: Gauge[];
+}
+
+interface GaugeOptions {
+  readonly pool: Gauge | undefined;
+  /** Its place in the order in which the gauges were made. */
+  readonly rank: number;
+  /** Undefined while the time is before that of the report. */
+  readonly stretch: () => Stretch | undefined;
+}
+
 /** The present state of a row. Call {@link Gauge.advanceTo} before a change, and {@link Gauge.note} after it. */
 export class Gauge implements Reading {
   readonly key: string;
   readonly id: RowId;
+  readonly rank: number;
   /** The suite or the tokens that serve it, or else the row itself. */
   readonly pool: Gauge;
   readonly members: Gauge[] = [];
@@ -33,8 +52,8 @@ export class Gauge implements Reading {
   /** Only those of a pool are used. */
   unmet = new UnmetDemand();
   readonly parallelJobs = new ParallelJobs();
-  /** Since this tracker began to count. */
-  readonly shortages = new Shortages();
+  /** Since all holdings were last settled. */
+  shortages = new Shortages();
   /** The users who own a named seat. */
   readonly owners = new Set<string>();
   /** The time of the pool's first record, or of its first after a gap. */
@@ -54,18 +73,31 @@ export class Gauge implements Reading {
   shareClockMs = 0;
   /** The time that this tracker has counted while license time stood still. */
   stalledMs = 0;
-  /** Undefined while the time is before that of the report. */
-  totals: RowTotals | undefined;
   series: SeriesWriter | undefined;
+  readonly #stretch: GaugeOptions['stretch'];
+  #totals: RowTotals | undefined;
   #sinceMs = 0;
   #scale = 1;
 
-  constructor(id: RowId, terms: Terms, pool?: Gauge) {
+  constructor(id: RowId, terms: Terms, { pool, rank, stretch }: GaugeOptions) {
+    this.rank = rank;
+    this.#stretch = stretch;
     this.key = rowKey(id);
     this.id = id;
     this.terms = terms;
     this.pool = pool ?? this;
     pool?.members.push(this);
+  }
+
+  /** Undefined while the time is before that of the report. The first use opens the gauge. */
+  get totals(): RowTotals | undefined {
+    if (this.#totals === undefined) this.open();
+    return this.#totals;
+  }
+
+  /** Whether its figures or its state change as time passes. */
+  get isBusy(): boolean {
+    return this.level > 0 || this.queued > 0 || this.heldSeats > roundingError || !this.unmet.isEmpty;
   }
 
   get seats(): number {
@@ -78,12 +110,16 @@ export class Gauge implements Reading {
     return this.pool === this && licensed !== null && licensed > 0 && this.level >= licensed;
   }
 
-  /** Begins to count. */
-  open(atMs: number, totals: Totals, bucketMs: number): void {
-    this.totals = totals.row(this.key, this.id);
-    this.totals.noteCount(atMs, this.count.licensed);
-    this.series = new SeriesWriter(bucketMs);
-    this.#sinceMs = atMs;
+  /** Begins to count in the present stretch, unless it does already. By default from the start of that stretch. */
+  open(atMs?: number): void {
+    const stretch = this.#stretch();
+    if (stretch === undefined || this.#totals !== undefined) return;
+    if (this.pool !== this) this.pool.open();
+    this.#sinceMs = atMs ?? stretch.fromMs;
+    this.#totals = stretch.totals.row(this.key, this.id);
+    this.#totals.noteCount(this.#sinceMs, this.count.licensed);
+    this.series = new SeriesWriter(stretch.bucketMs);
+    stretch.opened.push(this);
   }
 
   /** Counts the time up to `atMs`, during which nothing changed. */
@@ -96,7 +132,7 @@ export class Gauge implements Reading {
 
   /** Counts time that passed while license time stood at `atMs`. Call it for a pool, which includes its features. */
   stall(atMs: number, ms: number): void {
-    const all = [this, ...this.members];
+    const all = [this, ...this.members.filter(({ isBusy }) => isBusy)];
     for (const gauge of all) gauge.advanceTo(atMs);
     if (this.totals === undefined) return;
     this.#advanceShares(this.totals, ms);
@@ -117,10 +153,12 @@ export class Gauge implements Reading {
     this.totals?.noteCount(atMs, count.licensed);
   }
 
-  close(atMs: number): void {
-    this.advanceTo(atMs);
+  /** Ends its part in a stretch. Advance all gauges first, since a feature advances its pool. */
+  close(): void {
     const bytes = this.series?.end();
-    if (bytes?.length) this.totals?.series.push(bytes);
+    if (bytes?.length) this.#totals?.series.push(bytes);
+    this.#totals = undefined;
+    this.series = undefined;
   }
 
   #advanceShares(totals: RowTotals, ms: number): void {
@@ -135,7 +173,7 @@ export class Gauge implements Reading {
 
   #count(atMs: number): void {
     const fromMs = this.#sinceMs;
-    if (this.totals === undefined || atMs <= fromMs) return;
+    if (this.#totals === undefined || atMs <= fromMs) return;
     this.#sinceMs = atMs;
     if (this.#add(fromMs, atMs - fromMs)) this.series?.add(fromMs, atMs, this);
   }

@@ -1,10 +1,10 @@
-import { compareVersions, type SeatStep, type SeatTimeline } from '@lic/core';
+import { compareVersions, type Period, type SeatStep, type SeatTimeline } from '@lic/core';
 import { periodEndMs, stepAt } from '@lic/core/internal';
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
-import { type Count, Gauge } from './gauge.ts';
+import { type Count, Gauge, type Stretch } from './gauge.ts';
 import { HoldTimes, type StoredHoldTimes } from './hold-times.ts';
+import { Shortages } from './shortages.ts';
 import { isVersion, licensedRows, type RowId, rowKey, servingRows, type Terms, type Versioned } from './terms.ts';
-import type { Totals } from './totals.ts';
 import { type StoredUnmet, UnmetDemand } from './unmet-demand.ts';
 
 /** A {@link Gauge} between two files. */
@@ -28,8 +28,11 @@ export class Gauges {
   /** By feature and then by version, as records spell it. This is the lookup for every record. */
   readonly #pools = new Map<string, Map<string, Gauge>>();
   readonly #byFeature = new Map<string, Gauge[]>();
-  #timelines = new Map<Gauge, SeatTimeline>();
-  #open: ((gauge: Gauge, atMs: number) => void) | undefined;
+  /** `stepMs`: when the count changes next. */
+  #timelines = new Map<Gauge, { readonly timeline: SeatTimeline; stepMs: number }>();
+  #stretch: Stretch | undefined;
+  /** The gauges of the last stretch, which include all busy ones. */
+  #closed: readonly Gauge[] | undefined;
   /** When the next licensed count changes, or a metered feature's period ends. */
   #changeMs = Number.POSITIVE_INFINITY;
   #followedMs = 0;
@@ -48,8 +51,17 @@ export class Gauges {
     return [...this.#byKey.values()];
   }
 
-  store(atMs: number): readonly StoredGauge[] {
-    return this.all
+  /** Those whose figures or state change as time passes. */
+  get busy(): readonly Gauge[] {
+    return this.#recent.filter(({ isBusy }) => isBusy);
+  }
+
+  get #recent(): readonly Gauge[] {
+    return this.#stretch?.opened ?? this.#closed ?? this.all;
+  }
+
+  store(atMs: number, gauges = this.all): readonly StoredGauge[] {
+    return gauges
       .filter(({ id }) => id.version !== '')
       .map(({ id, terms, count, level, knownMs, knownLostMs, changedMs, usedMs, owners, holdTimes, unmet }) => {
         const demand = { holdTimes: holdTimes.store(), unmet: unmet.store(atMs) };
@@ -57,10 +69,29 @@ export class Gauges {
       });
   }
 
-  /** Begins to count, also with gauges that are added later. */
-  open(atMs: number, totals: Totals, bucketMs: number): void {
-    this.#open = (gauge, fromMs) => gauge.open(fromMs, totals, bucketMs);
-    for (const gauge of this.#byKey.values()) this.#open(gauge, atMs);
+  /** Begins to count with these gauges. Any other joins when it is first used. */
+  open(stretch: Omit<Stretch, 'opened'>, gauges: readonly Gauge[]): void {
+    this.#stretch = { ...stretch, opened: [] };
+    for (const gauge of gauges) gauge.open();
+  }
+
+  /** Completes the totals. Returns the gauges whose state may have changed, in the order of {@link Gauges.all}. */
+  close(atMs: number): readonly Gauge[] {
+    if (this.#stretch === undefined) return [];
+    const { opened } = this.#stretch;
+    for (const gauge of opened) gauge.advanceTo(atMs);
+    for (const gauge of opened) gauge.close();
+    this.#stretch = undefined;
+    this.#closed = opened.toSorted((a, b) => a.rank - b.rank);
+    return this.#closed;
+  }
+
+  /** Forgets the requests that no figure depends on any more. Settle all holdings first. */
+  tidy(atMs: number): void {
+    for (const gauge of this.#recent) {
+      if (gauge.shortages.length > 0) gauge.shortages = new Shortages();
+      gauge.unmet.tidy(atMs);
+    }
   }
 
   /** Puts other licenses in force. A row that they lack has no seats, unless its next record says otherwise. */
@@ -86,7 +117,7 @@ export class Gauges {
       gauge.advanceTo(atMs);
       if (terms.per !== gauge.terms.per || terms.startsAt !== gauge.terms.startsAt) gauge.level = 0;
       gauge.terms = terms;
-      this.#timelines.set(gauge, timeline);
+      this.#timelines.set(gauge, { timeline, stepMs: atMs });
     }
     this.#follow(atMs, false);
   }
@@ -112,7 +143,9 @@ export class Gauges {
   of({ feature, version, count, takes }: SeatRecord, atMs: number): Gauge {
     if (takes === undefined) return this.pool({ feature, version }, atMs);
     const pool = this.pool(takes, atMs);
-    const known = pool.members.find(({ id }) => id.feature === feature && id.version === version);
+    const known = this.#byFeature
+      .get(feature)
+      ?.find((one) => one.pool === pool && one !== pool && one.id.version === version);
     const price = Math.max(1, Math.round(takes.count / count) || 1);
     return known ?? this.#gaugeOf({ feature, version, pool: pool.id }, { kind: 'covered', price }, atMs);
   }
@@ -146,27 +179,39 @@ export class Gauges {
   #gaugeOf(id: RowId, terms: Terms, atMs: number): Gauge {
     const known = this.#byKey.get(rowKey(id));
     if (known !== undefined) return known;
-    const gauge = new Gauge(id, terms, id.pool && this.pool(id.pool, atMs));
+    const gauge = new Gauge(id, terms, {
+      pool: id.pool && this.pool(id.pool, atMs),
+      rank: this.#byKey.size,
+      stretch: () => this.#stretch,
+    });
     this.#byKey.set(gauge.key, gauge);
     if (isVersion(id.version)) entryOf(this.#byFeature, id.feature, () => []).push(gauge);
-    this.#open?.(gauge, atMs);
+    gauge.open(atMs);
     return gauge;
   }
 
   #follow(atMs: number, hasTimePassed: boolean): void {
     this.#changeMs = Number.POSITIVE_INFINITY;
-    for (const [gauge, timeline] of this.#timelines) {
-      gauge.setCount(atMs, countOf(stepAt(timeline, atMs), gauge.terms.price));
-      const stepMs = timeline.steps.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? Number.POSITIVE_INFINITY;
-      this.#changeMs = Math.min(this.#changeMs, stepMs);
+    for (const [gauge, followed] of this.#timelines) {
+      if (followed.stepMs <= atMs) {
+        const { timeline } = followed;
+        gauge.setCount(atMs, countOf(stepAt(timeline, atMs), gauge.terms.price));
+        followed.stepMs = timeline.steps.find(({ fromMs }) => fromMs > atMs)?.fromMs ?? Number.POSITIVE_INFINITY;
+      }
+      this.#changeMs = Math.min(this.#changeMs, followed.stepMs);
     }
+    const endsMs = new Map<Period, number>();
     // A period also ends while the license lacks the feature.
     for (const gauge of this.#byKey.values()) {
       const { per = 'once' } = gauge.terms;
       if (per === 'once') continue;
+      this.#changeMs = Math.min(
+        this.#changeMs,
+        entryOf(endsMs, per, () => periodEndMs(per, atMs)),
+      );
+      if (gauge.level === 0) continue;
       gauge.advanceTo(atMs);
       if (hasTimePassed && periodEndMs(per, this.#followedMs) <= atMs) gauge.level = 0;
-      this.#changeMs = Math.min(this.#changeMs, periodEndMs(per, atMs));
     }
     this.#followedMs = atMs;
   }

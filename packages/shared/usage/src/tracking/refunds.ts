@@ -27,8 +27,18 @@ export class Refunds {
 
   store(atMs: number): Pick<TrackerState, 'consumed' | 'charged'> {
     const consumed = this.#withoutRequest.filter((one) => atMs - one.atMs <= remembered.ms);
-    const charged = [...this.#charged.values()].flat().filter(({ toMs }) => atMs - toMs <= remembered.ms);
+    this.tidy(atMs);
+    const charged = [...this.#charged.values()].flat();
     return charged.length === 0 ? { consumed } : { consumed, charged };
+  }
+
+  /** Forgets the groups of consumptions that are too old for a refund. */
+  tidy(atMs: number): void {
+    for (const [user, spans] of this.#charged) {
+      const recent = spans.filter(({ toMs }) => atMs - toMs <= remembered.ms);
+      if (recent.length === 0) this.#charged.delete(user);
+      else this.#charged.set(user, recent);
+    }
   }
 
   note(record: Kind<'consumed'>, groups: readonly string[], atMs: number): void {

@@ -50,6 +50,7 @@ function joinRows(totals: Totals, row: RowTotals, into: RowTotals): void {
   into.counts.length = 0;
   for (const [atMs, one, other] of counts) into.noteCount(atMs, other === 0 ? one : other);
   into.add(row);
+  into.isNamed ||= row.isNamed;
   into.needs.add(row.needs.store());
   into.series.unshift(...row.series);
   for (const [person, use] of row.uses) addUse(into.useOf(person), use);

@@ -5,7 +5,6 @@ import type { Books } from './books.ts';
 import type { Gauge } from './gauge.ts';
 import { type HeldRecord, type Holding, Holdings, idOf, lingerId, seatsOf, settle } from './holdings.ts';
 import { lostMsOf, stamped } from './lost-time.ts';
-import { addHost } from './totals.ts';
 import type { TrackerState } from './tracker-state.ts';
 import { UnmetDemand } from './unmet-demand.ts';
 
@@ -61,6 +60,15 @@ export class SeatTracker {
     }
   }
 
+  /** Counts all time up to `atMs`, so that the pools can forget their shortages. */
+  tidy(atMs: number): void {
+    for (const holding of this.#holdings.all) {
+      settle(holding, atMs);
+      holding.shortages = 0;
+    }
+    this.#books.gauges.tidy(atMs);
+  }
+
   /**
    * Leaves out a time in which no server ran. Through an outage, borrowed seats count until they expire.
    *
@@ -68,7 +76,7 @@ export class SeatTracker {
    */
   leaveOut(gap: Gap, advanceTo: (atMs: number) => void): void {
     const { fromMs, toMs, isOutage } = gap;
-    const pools = this.#books.gauges.all.filter((gauge) => gauge.pool === gauge && gauge.terms.kind !== 'metered');
+    const pools = this.#books.gauges.busy.filter((gauge) => gauge.pool === gauge && gauge.terms.kind !== 'metered');
     const levels = new Map(pools.map((pool) => [pool, pool.level]));
     const all = this.#holdings.all;
     const endMsOf = (record: HeldRecord): number =>
@@ -152,7 +160,7 @@ export class SeatTracker {
 
   #useOf(gauge: Gauge, record: HeldRecord): Holding['use'] {
     const use = this.#books.useOf(gauge, record);
-    if (use !== undefined) addHost(use, record.host);
+    if (use !== undefined) this.#books.totals?.addHost(use, record.host);
     return use;
   }
 
@@ -212,11 +220,11 @@ export class SeatTracker {
     const { atMs: endMs, end, isUnknown } = how;
     const { totals, onEvent } = this.#books;
     const { at, feature, version, count, user, host, project } = record;
-    const [row, person] = [gauge.totals, this.#books.personOf(user, project)];
+    const [row, person] = [gauge.totals, this.#books.personOf(gauge, user, project)];
     if (totals === undefined || row === undefined || person === undefined) return;
     const use = row.useOf(person);
     use.grants++;
-    addHost(use, host);
+    totals.addHost(use, host);
     const sinceMs = Math.min(Date.parse(at) || endMs, endMs);
     const isBorrow = record.kind === 'borrowed';
     const heldMs = Math.max(0, endMs - sinceMs - this.#lostSince(record));

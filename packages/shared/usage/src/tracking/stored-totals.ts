@@ -5,7 +5,6 @@ import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
 import {
   addDenials,
-  addHost,
   addUnits,
   type EndedGrant,
   hostsOf,
@@ -20,7 +19,7 @@ import { VarintReader, VarintWriter } from './varints.ts';
 const partsPerMs = 2 ** 30;
 
 interface StoredRow
-  extends Pick<RowTotals, 'key' | 'peak' | 'peakAtMs' | 'seatMs' | 'fullMs' | 'unknownMs' | 'counts'> {
+  extends Pick<RowTotals, 'key' | 'peak' | 'peakAtMs' | 'seatMs' | 'fullMs' | 'unknownMs' | 'counts' | 'isNamed'> {
   readonly id: RowId;
   readonly levels: readonly (readonly [level: number, ms: number])[];
   readonly demands: readonly (readonly [day: number, seats: number])[];
@@ -89,6 +88,7 @@ export function storeTotals(totals: Totals): StoredTotals {
       fullMs,
       unknownMs,
       counts,
+      isNamed,
       waits,
       levels,
       demands,
@@ -96,7 +96,7 @@ export function storeTotals(totals: Totals): StoredTotals {
       longHolds,
       series,
     }) => ({
-      ...{ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, waits },
+      ...{ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, isNamed, waits },
       levels: [...levels],
       demands: [...demands],
       needs: needs.store(),
@@ -122,6 +122,7 @@ export function addStored(totals: Totals, { pools, people, uses, series }: Store
   const rows = pools.rows.map((stored) => {
     const row = totals.row(stored.key, stored.id);
     row.add(stored);
+    row.isNamed ||= stored.isNamed;
     row.needs.add(stored.needs);
     for (const [fromMs, count] of stored.counts) row.noteCount(fromMs, count);
     for (const length of stored.series) {
@@ -132,17 +133,30 @@ export function addStored(totals: Totals, { pools, people, uses, series }: Store
   });
   if (people === undefined || uses === undefined) return;
   const numbers = new VarintReader(uses);
-  const known = people.people.map(({ user, project, groups }) => totals.person(user, project, groups));
-  for (const row of rows) addUses(row, numbers, known, people.texts);
+  const known = Array<Person | undefined>(people.people.length);
+  const personOf = (number: number, row: RowTotals): Person => {
+    if (row.isNamed) return totals.person(people.people[number]!, row);
+    known[number] ??= totals.person(people.people[number]!);
+    return known[number];
+  };
+  for (const row of rows) addUses(row, numbers, { totals, personOf, texts: people.texts });
   for (const grant of people.crossing) {
     const lostMs = lostMsOf(lostBefore, grant.isBorrow) + grant.lostMs;
-    totals.noteEnd({ ...grant, lostMs, row: totals.rows.get(grant.row)!, person: known[grant.person]! });
+    const row = totals.rows.get(grant.row)!;
+    totals.noteEnd({ ...grant, lostMs, row, person: personOf(grant.person, row) });
   }
 }
 
-function addUses(row: RowTotals, numbers: VarintReader, people: readonly Person[], texts: readonly string[]): void {
+/** What the numbers of stored uses stand for, and where they are added. */
+interface UseContext {
+  readonly totals: Totals;
+  readonly personOf: (number: number, row: RowTotals) => Person;
+  readonly texts: readonly string[];
+}
+
+function addUses(row: RowTotals, numbers: VarintReader, { totals, personOf, texts }: UseContext): void {
   for (let uses = numbers.next(); uses > 0; uses--) {
-    const use = row.useOf(people[numbers.next()]!);
+    const use = row.useOf(personOf(numbers.next(), row));
     const wholeMs = numbers.next();
     use.seatMs += wholeMs + numbers.next() / partsPerMs;
     use.heldMs += wholeMs + numbers.next();
@@ -151,7 +165,7 @@ function addUses(row: RowTotals, numbers: VarintReader, people: readonly Person[
     use.waits += numbers.next();
     use.waitedMs += numbers.next();
     use.need = Math.max(use.need, numbers.next());
-    for (let hosts = numbers.next(); hosts > 0; hosts--) addHost(use, texts[numbers.next()]!);
+    for (let hosts = numbers.next(); hosts > 0; hosts--) totals.addHost(use, texts[numbers.next()]!);
     for (let dates = numbers.next(); dates > 0; dates--) addUnits(use, numbers.next(), numbers.next());
     for (let codes = numbers.next(); codes > 0; codes--) addDenials(use, texts[numbers.next()]!, numbers.next());
   }

@@ -1,6 +1,7 @@
 import { entryOf } from '../records/seat-records.ts';
 import { IncidentCount } from './incidents.ts';
 import { type LostTime, noLostTime } from './lost-time.ts';
+import { Names, othersName } from './names.ts';
 import { Needs } from './needs.ts';
 import type { LongHold } from './shortages.ts';
 import type { RowId } from './terms.ts';
@@ -23,8 +24,6 @@ export interface Wait {
 
 /** A user, with the project and the groups of that time. {@link Totals.person} returns one object for equal ones. */
 export interface Person {
-  /** Its number in its totals. */
-  readonly id: number;
   readonly user: string;
   readonly project: string;
   readonly groups: readonly string[];
@@ -32,6 +31,8 @@ export interface Person {
 
 /** What a person did with a feature. Grants and waits count when they end, so each counts once. */
 export interface Use {
+  /** It is that of all users beyond the limits, whose hosts are not told apart. */
+  readonly isOthers: boolean;
   /** The share of the pool's seats or tokens, times its duration. */
   seatMs: number;
   heldMs: number;
@@ -78,17 +79,22 @@ export class RowTotals {
   waits: readonly Wait[] = [];
   readonly series: Uint8Array[] = [];
   readonly uses = new Map<Person, Use>();
-  /** The same by the person's number, which is faster to look up. */
-  readonly #usesById: (Use | undefined)[] = [];
+  /** It has named seats. Its users are kept apart beyond their limit, or else owners would pass for idle. */
+  isNamed = false;
+  readonly #admit: (person: Person) => Person;
 
-  constructor(key: string, id: RowId) {
+  /** @param admit Returns the person that a new use counts for. */
+  constructor(key: string, id: RowId, admit: (person: Person) => Person) {
     this.key = key;
     this.id = id;
+    this.#admit = admit;
   }
 
   useOf(person: Person): Use {
-    this.#usesById[person.id] ??= entryOf(this.uses, person, unused);
-    return this.#usesById[person.id]!;
+    const known = this.uses.get(person);
+    if (known !== undefined) return known;
+    const admitted = this.#admit(person);
+    return entryOf(this.uses, admitted, () => unused(admitted));
   }
 
   /** Adds the figures of another time, except for its counts, needs, series and people. */
@@ -140,7 +146,8 @@ export class RowTotals {
   }
 }
 
-const unused = (): Use => ({
+const unused = ({ user }: Person): Use => ({
+  isOthers: user === othersName,
   seatMs: 0,
   heldMs: 0,
   grants: 0,
@@ -155,9 +162,9 @@ const unused = (): Use => ({
   denials: undefined,
 });
 
-export function addHost(use: Use, host: string): void {
+function addHost(use: Use, host: string): void {
   use.host ??= host;
-  if (use.host === host) return;
+  if (use.host === host || use.isOthers) return;
   use.otherHosts ??= new Set();
   use.otherHosts.add(host);
 }
@@ -185,6 +192,9 @@ export function addUse(sum: Use, use: Use): void {
   for (const host of hostsOf(use)) addHost(sum, host);
   for (const [code, times] of use.denials ?? []) addDenials(sum, code, times);
 }
+
+const keyOf = ({ user, project, groups }: Person): string =>
+  `${user.length} ${project.length} ${user}${project}${groups.join('\n')}`;
 
 /** A grant that has ended. */
 export interface EndedGrant {
@@ -225,19 +235,53 @@ export class Totals {
   /** Records of files that are missing. */
   missing = 0;
   lost: LostTime = noLostTime;
+  readonly names: Names;
   readonly #people = new Map<string, Person>();
+  #uses = 0;
+  #otherHosts = 0;
 
-  constructor(fromMs: number) {
+  constructor(fromMs: number, names = new Names()) {
     this.fromMs = fromMs;
+    this.names = names;
   }
 
   row(key: string, id: RowId): RowTotals {
-    return entryOf(this.rows, key, () => new RowTotals(key, id));
+    return entryOf(this.rows, key, () => new RowTotals(key, id, this.#admitUse));
   }
 
-  person(user: string, project: string, groups: readonly string[]): Person {
-    const key = `${user.length} ${project.length} ${user}${project}${groups.join('\n')}`;
-    return entryOf(this.#people, key, () => ({ id: this.#people.size, user, project, groups }));
+  /** The person that a use in `row` counts for. Names beyond the limits are replaced. */
+  person({ user, project, groups }: Person, row?: Pick<RowTotals, 'isNamed'>): Person {
+    const { names } = this;
+    const isNamed = row?.isNamed === true;
+    if (!names.isWanted(user) && !isNamed) return this.#othersIn(groups);
+    const person = { user: isNamed ? user : names.user(user), project: names.project(project), groups };
+    const key = keyOf(person);
+    if (this.#people.size < names.limits.usesMax) return entryOf(this.#people, key, () => person);
+    return this.#people.get(key) ?? this.#fold(person);
+  }
+
+  addHost(use: Use, host: string): void {
+    const { useHostsMax, hostsMax } = this.names.limits;
+    const before = use.otherHosts?.size ?? 0;
+    if (use.host === undefined || (before + 1 < useHostsMax && this.#otherHosts < hostsMax)) addHost(use, host);
+    else if (!use.isOthers && use.host !== host && use.otherHosts?.has(host) !== true) this.names.noteFolded('hosts');
+    this.#otherHosts += (use.otherHosts?.size ?? 0) - before;
+  }
+
+  readonly #admitUse = (person: Person): Person => {
+    if (person.user === othersName && person.project === othersName) return person;
+    return ++this.#uses > this.names.limits.usesMax ? this.#fold(person) : person;
+  };
+
+  #fold({ groups }: Person): Person {
+    this.names.noteFolded('users', 'projects');
+    return this.#othersIn(groups);
+  }
+
+  /** Groups are never folded: the policy limits them. */
+  #othersIn(groups: readonly string[]): Person {
+    const person = { user: othersName, project: othersName, groups };
+    return entryOf(this.#people, keyOf(person), () => person);
   }
 
   noteEnd(grant: EndedGrant): void {

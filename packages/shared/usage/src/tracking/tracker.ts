@@ -4,6 +4,7 @@ import { openEndMsMax } from '../time/open-end.ts';
 import { type Gap, isOutage, type PlacedRecord } from '../time/timeline.ts';
 import { Books, type EventListener } from './books.ts';
 import { DemandTracker } from './demand-tracker.ts';
+import type { Gauge } from './gauge.ts';
 import { addLost, type LostTime } from './lost-time.ts';
 import { joinReplacedVersions } from './replaced-versions.ts';
 import { SeatTracker } from './seat-tracker.ts';
@@ -12,6 +13,9 @@ import { initialState, type TrackerState } from './tracker-state.ts';
 
 /** Every time zone's offset is a multiple of 15 minutes, so a quarter hour never spans two local hours. */
 export const quarterMs = 15 * 60_000;
+
+/** After this many records, a tracker forgets the names that it no longer needs. */
+const tidyRecords = 20_000;
 
 export interface TrackerOptions {
   /** The time that is counted. Earlier records change only the state, and later ones are ignored. */
@@ -23,6 +27,8 @@ export interface TrackerOptions {
   readonly bucketMs?: number | undefined;
   /** Counts only the figures of pools, which is faster. */
   readonly isWithoutPeople?: boolean;
+  /** The totals will be added to those of the time before `state`, so they need no rows for idle features. */
+  readonly isContinuation?: boolean;
   readonly onEvent?: EventListener | undefined;
 }
 
@@ -37,7 +43,7 @@ export interface Tally {
 
 /** Turns records into {@link Totals}. It can stop after any record, and another tracker can go on from its state. */
 export class Tracker {
-  readonly #options: TrackerOptions;
+  #options: TrackerOptions;
   readonly #books: Books;
   readonly #seats: SeatTracker;
   readonly #demand: DemandTracker;
@@ -51,6 +57,9 @@ export class Tracker {
   #firstMs: number | undefined;
   /** Whether the servers log their running time. */
   #hasClock: boolean;
+  /** Whether earlier totals have the licensed counts that are in force. */
+  #areCountsNoted: boolean;
+  #untidyRecords = 0;
   #isOpen = false;
   #isPast = false;
 
@@ -64,6 +73,7 @@ export class Tracker {
     this.#n = state.last?.n ?? 0;
     this.#writtenMs = state.last?.writtenMs;
     this.#hasClock = state.lost !== undefined;
+    this.#areCountsNoted = options.isContinuation === true && state.last !== undefined;
     if (state.last !== undefined) this.#begin(state.last.atMs);
   }
 
@@ -97,6 +107,7 @@ export class Tracker {
     if (lostMs < 0) this.#stall(atMs, -lostMs);
     if (isComplete(record)) this.#apply(record, atMs);
     else this.skip();
+    if (++this.#untidyRecords === tidyRecords) this.#tidy(atMs);
   }
 
   /** Notes a line that is not a record. */
@@ -106,10 +117,42 @@ export class Tracker {
 
   /** Completes the totals up to the last record, and returns the state after it. Call this or `end` once. */
   pause(): TrackerState {
+    this.#close();
+    return this.state;
+  }
+
+  /** Like `pause`, but the state has only the gauges that may have changed. {@link Tracker.resume} may follow. */
+  pauseWithChanges(): TrackerState {
+    return this.#stateWith(this.#close());
+  }
+
+  /** Goes on after a pause, with the totals of the next stretch. */
+  resume(next: Pick<TrackerOptions, 'totals' | 'onEvent'>): void {
+    this.#options = { ...this.#options, ...next };
+    this.#firstMs = this.#atMs;
+  }
+
+  /** The state during a pause. */
+  get state(): TrackerState {
+    return this.#stateWith(this.#books.gauges.all);
+  }
+
+  #close(): readonly Gauge[] {
     const atMs = this.#atMs ?? 0;
-    const { gauges } = this.#books;
-    this.#seats.settle(atMs);
-    for (const gauge of gauges.all) gauge.close(atMs);
+    this.#tidy(atMs);
+    this.#isOpen = false;
+    return this.#books.gauges.close(atMs);
+  }
+
+  #tidy(atMs: number): void {
+    this.#untidyRecords = 0;
+    this.#seats.tidy(atMs);
+    this.#demand.tidy(atMs);
+    this.#books.tidy();
+  }
+
+  #stateWith(gauges: readonly Gauge[]): TrackerState {
+    const atMs = this.#atMs ?? 0;
     return {
       last: this.#atMs === undefined ? undefined : { n: this.#n, atMs, writtenMs: this.#writtenMs },
       lost: this.#hasClock ? this.#books.lost : undefined,
@@ -119,7 +162,7 @@ export class Tracker {
       policy: this.#policy,
       ...this.#books.history.store(this.#policy),
       members: this.#books.members.store(),
-      gauges: gauges.store(atMs),
+      gauges: this.#books.gauges.store(atMs, gauges),
       held: this.#seats.held,
       ...this.#demand.store(atMs),
     };
@@ -163,8 +206,10 @@ export class Tracker {
     const { span, totals, bucketMs = quarterMs, isWithoutPeople, onEvent } = this.#options;
     this.#isOpen = true;
     const atMs = Math.max(span.fromMs, this.#atMs ?? span.fromMs);
-    this.#books.gauges.followTo(atMs);
-    this.#books.gauges.open(atMs, totals, bucketMs);
+    const { gauges } = this.#books;
+    gauges.followTo(atMs);
+    gauges.open({ totals, fromMs: atMs, bucketMs }, this.#areCountsNoted ? gauges.busy : gauges.all);
+    this.#areCountsNoted = true;
     if (!isWithoutPeople) Object.assign(this.#books, { totals, onEvent });
     this.#seats.settle(atMs);
   }
@@ -185,7 +230,7 @@ export class Tracker {
 
   /** Counts time that passed while license time stood still. */
   #stall(atMs: number, ms: number): void {
-    for (const gauge of this.#books.gauges.all) if (gauge.pool === gauge) gauge.stall(atMs, ms);
+    for (const gauge of this.#books.gauges.busy) if (gauge.pool === gauge) gauge.stall(atMs, ms);
     const lost = { seatsMs: -ms, borrowsMs: -ms };
     this.#lose(lost, lost);
   }
@@ -230,7 +275,9 @@ export class Tracker {
         return;
       case 'seatNamed':
       case 'seatFreed': {
-        const { owners } = this.#books.gauges.pool(record, atMs);
+        const pool = this.#books.gauges.pool(record, atMs);
+        const { owners } = pool;
+        pool.advanceTo(atMs);
         owners.delete(record.kind === 'seatNamed' ? (record.from ?? '') : record.user);
         if (record.kind === 'seatNamed') owners.add(record.user);
         return;

@@ -43,12 +43,23 @@ export class UnmetDemand {
     this.#denied = new Map(denied.map(([client, requests]) => [client, [...requests]]));
   }
 
+  get isEmpty(): boolean {
+    return this.#assumed.length + this.#late.size + this.#denied.size === 0;
+  }
+
   store(atMs: number): StoredUnmet {
+    this.tidy(atMs);
+    return { assumed: this.#assumed, late: [...this.#late], denied: [...this.#denied] };
+  }
+
+  /** Forgets the holds that are over, and the requests that can't be repeated any more. */
+  tidy(atMs: number): void {
     this.#expire(atMs);
-    const denied = [...this.#denied]
-      .map(([client, requests]) => [client, requests.filter((one) => isOpen(one, atMs))] as const)
-      .filter(([, requests]) => requests.length > 0);
-    return { assumed: this.#assumed, late: [...this.#late], denied };
+    for (const [client, requests] of this.#denied) {
+      const open = requests.filter((one) => isOpen(one, atMs));
+      if (open.length === 0) this.#denied.delete(client);
+      else this.#denied.set(client, open);
+    }
   }
 
   /** The seats or tokens that would be in use besides the real ones. It is negative while a backlog is worked off. */
