@@ -8,6 +8,7 @@ import { CapacityReport } from '../queries/capacity-report.ts';
 import { msAt, Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
+import { SummaryFile } from './summary-file.ts';
 
 const days = 16;
 const query = { nowMs: msAt(24 * days), detail: 'all', isWhole: true } as const;
@@ -46,8 +47,10 @@ it('stores nothing about idle features in the summary of a day, and still report
   const whole = comparable(singlePass(site()));
   expect(whole.groups.map(({ group }) => group)).toEqual(expect.arrayContaining(['civil', 'site']));
   expect(comparable(await reader.summary(query))).toEqual(whole);
-  const [first, later] = [await stat(summaryOf(0)), await stat(summaryOf(6))];
-  expect(later.size).toBeLessThan(first.size / 3);
+  const stored = SummaryFile.open(summaryOf(6));
+  const text = ['pools', 'closing'].map((section) => String(stored?.bytes(section))).join();
+  expect([text.includes('"f6"'), text.includes('f199')]).toEqual([true, false]);
+  const later = await stat(summaryOf(6));
 
   // A tracker that begins in the middle makes the same summary as one that has read all earlier files.
   await rm(summaryOf(5));
@@ -65,8 +68,10 @@ it('keeps the state before the oldest file while retention deletes one after ano
     await reader.prepare({});
   }
   expect(await readdir(pathOf('summaries'))).not.toContain(basename(files[5]!, '.jsonl'));
-  const kept = await reader.summary(query);
-  expect(comparable(kept)).toEqual(comparable(singlePass(site(), { from: kept.from! })));
+  const range = { from: timeAt(24 * 7) };
+  expect(comparable(await reader.summary({ ...query, ...range }))).toEqual(comparable(singlePass(site(), range)));
+  const { from, features } = await reader.summary(query);
+  expect(features.find(({ feature }) => feature === 'f199')?.counts).toEqual([{ from, licensed: 2 }]);
 });
 
 it('leaves out idle periods on request, and if there are too many', { tags: 'slow' }, () => {
