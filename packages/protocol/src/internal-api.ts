@@ -34,6 +34,7 @@ export {
   totalsOfPools,
 } from './api/site.ts';
 export { endingText, fullText, triadHealths } from './api/site-texts.ts';
+export { innerRowsMax, joinPages, type Pieces, summaryLists } from './api/summary-lists.ts';
 export { type UserEvent, usageSchema } from './api/usage.ts';
 export {
   type BackupHead,

@@ -6,6 +6,7 @@ import type { ReportProcess } from '@lic/hosting/internal';
 import { LicError, type Timer } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
+import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
 import { childFailure } from '../system/child-failure.ts';
 import { ownCommand } from '../system/own-command.ts';
@@ -115,6 +116,8 @@ class ReaderProcess {
     overdue?.cancel();
     this.#pending.delete(id);
     if (this.#pending.size === 0) this.#idle = runtime.setTimer(idleMs, () => this.#end(), { keepAlive: false });
+    // The answer was parsed in this iteration of the event loop, so the caller encodes it in another.
+    await sleep(runtime, 0);
     if ('result' in answer) return answer.result as Result;
     throw new LicError(answer.code, answer.message);
   }

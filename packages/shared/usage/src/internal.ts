@@ -4,7 +4,6 @@ export { recordCsvColumns } from './csv/record-csv.ts';
 export { summaryColumns } from './csv/summary-csv.ts';
 export { spanOf, Zone } from './figures/zone.ts';
 export { filesOf } from './node/record-files.ts';
-export { joinPages } from './queries/summary-pages.ts';
 export { adviceReasons } from './renewal/recommend.ts';
 export { usageSummaryOf } from './summary/usage-summary.ts';
 export { HeldBack, SecondPassNeeded } from './time/held-back.ts';

@@ -2,7 +2,7 @@ import type { Usage } from '@lic/http-api';
 import { nowMs } from '../../page/clock.ts';
 import { isHosted } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
-import { useQuery } from '../../page/use-answer.ts';
+import { useAnswer } from '../../page/use-answer.ts';
 import { Callout } from '../../parts/blocks.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
@@ -13,6 +13,7 @@ import { chosenVariant } from '../curve/variants.ts';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureUsage } from './feature-usage.tsx';
+import { fetchUsage } from './fetch-usage.ts';
 import { LongHolds } from './long-holds.tsx';
 import { Payers } from './payers.tsx';
 import { type Period, periodOf } from './period.ts';
@@ -38,7 +39,10 @@ export function UsageView() {
 /** The report about one feature, or about all. It is made when it is asked for, and not with every change. */
 function Report({ feature }: { readonly feature: string | undefined }) {
   const period = periodOf(route.value.parameters, nowMs.value);
-  const answer = useQuery('usage', { ...period, feature }, { isLive: false });
+  const query = { ...period, feature };
+  const answer = useAnswer(JSON.stringify(query), (endpoint, signal) => fetchUsage(endpoint, query, signal), {
+    isLive: false,
+  });
   const variants = answer.value?.features.filter((one) => one.feature === feature) ?? [];
   const row = chosenVariant(variants, route.value.parameters);
   return (

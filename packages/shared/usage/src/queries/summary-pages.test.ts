@@ -1,9 +1,9 @@
 import type { Usage } from '@lic/protocol/api';
+import { innerRowsMax, joinPages } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { msAt, Story } from '../testing/records.ts';
 import { CapacityReport } from './capacity-report.ts';
-import { innerRowsMax } from './summary-lists.ts';
-import { joinPages, SummaryPages, summaryCharsMax } from './summary-pages.ts';
+import { SummaryPages, summaryCharsMax } from './summary-pages.ts';
 
 const nowMs = msAt(48);
 const names = (length: number): string[] => Array.from({ length }, (_, at) => `name${at}`);
@@ -40,6 +40,7 @@ it('splits a summary into bounded pages, which any reader continues and which ad
   expect(pages.map(({ continued }) => continued).filter(Boolean)).toEqual([['denials', 'costs.groups'], ['denials']]);
   for (const page of pages) expect(JSON.stringify(page).length).toBeLessThan(1.1 * summaryCharsMax);
   expect(JSON.stringify(joinPages(pages)) === JSON.stringify(whole)).toBe(true);
+  expect(joinPages([pages[0]]).cut).toBe(true);
 
   const changed = new SummaryPages(async () => ({ ...whole, users: whole.users.slice(0, -1) }));
   await expect(changed.page({ nowMs, after: pages[0].next })).rejects.toThrow('changed during the export');

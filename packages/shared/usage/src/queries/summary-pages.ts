@@ -1,13 +1,15 @@
 import { sha256Hex } from '@lic/core';
 import type { Usage } from '@lic/protocol/api';
+import { type Pieces, summaryLists } from '@lic/protocol/internal/api';
 import { KeptResults, type PagedResult, pagedIdOf } from './kept-results.ts';
-import { type Pieces, summaryLists } from './summary-lists.ts';
 import type { SummaryQuery } from './usage-reader.ts';
 
 /** The maximum rows of each list in the first page, which is all that most callers read. */
 export const summaryRowsMax = 2_000;
 /** A page is parsed and encoded in the server's event loop. It ends with the row that reaches this size as JSON. */
 export const summaryCharsMax = 1_500_000;
+/** Features come sooner than other rows, since the console needs them all. */
+const featuresPerTurn = 3;
 
 /** Splits a summary into pages. Each has all totals, and the next rows of each list. */
 export class PagedSummary {
@@ -50,17 +52,23 @@ export class PagedSummary {
   /** The lists take turns, so that a long one does not crowd out the others. */
   #addPage(): void {
     const rowsMax = this.#starts.length === 1 ? summaryRowsMax : Number.POSITIVE_INFINITY;
-    const ends = [...this.#starts.at(-1)!];
+    const starts = this.#starts.at(-1)!;
+    const ends = [...starts];
     const open = new Set(this.#lists.keys());
     let chars = 0;
-    for (let rows = 0; rows < rowsMax && open.size > 0; rows++)
+    while (open.size > 0)
       for (const at of open) {
-        const piece = this.#lists[at]!.all[ends[at]!];
-        // The rest of a row begins a page, so that no page has a row twice.
-        if (piece === undefined || chars >= summaryCharsMax || (piece.isRest && rows > 0)) open.delete(at);
-        else {
-          chars += JSON.stringify(piece.row).length;
-          ends[at]!++;
+        const { name, all } = this.#lists[at]!;
+        for (let left = name === 'features' ? featuresPerTurn : 1; left > 0 && open.has(at); left--) {
+          const piece = all[ends[at]!];
+          const rows = ends[at]! - starts[at]!;
+          const isFull = chars >= summaryCharsMax || rows === rowsMax;
+          // The rest of a row begins a page, so that no page has a row twice.
+          if (piece === undefined || isFull || (piece.isRest && rows > 0)) open.delete(at);
+          else {
+            chars += JSON.stringify(piece.row).length;
+            ends[at]!++;
+          }
         }
       }
     this.#starts.push(ends);
@@ -90,10 +98,4 @@ export class SummaryPages {
     this.#kept.forget(result);
     return page;
   }
-}
-
-/** The whole summary, from all its pages in order. */
-export function joinPages(pages: readonly [Usage, ...Usage[]]): Usage {
-  const { next: _next, totalRows: _totalRows, ...head } = pages[0];
-  return summaryLists.reduce<Usage>((usage, list) => list.join(usage, pages), { ...head, cut: false });
 }

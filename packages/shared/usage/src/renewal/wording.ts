@@ -1,8 +1,11 @@
 import { hourMs, pluralForm } from '@lic/interfaces/internal';
 
+/** `toLocaleString` would look up the locale for each of thousands of features. */
+const numbers = new Intl.NumberFormat('en-US');
+
 /** `1 seat`, `1,200 seats`. */
 export const countText = (count: number, one: string, many?: string): string =>
-  `${count.toLocaleString('en-US')} ${pluralForm(count, one, many)}`;
+  `${numbers.format(count)} ${pluralForm(count, one, many)}`;
 
 export const peopleText = (count: number): string => countText(count, 'person', 'people');
 

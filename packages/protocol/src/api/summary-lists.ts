@@ -1,5 +1,6 @@
-import type { FeatureUse, Usage } from '@lic/protocol/api';
-import type { Costs } from '@lic/protocol/internal/api';
+// The console imports this file, so it must not import a schema.
+import type { Costs } from './renewal.ts';
+import type { FeatureUse, Usage } from './usage.ts';
 
 /** A row whose inner list is longer, such as the users of a denial, goes on in the next page. */
 export const innerRowsMax = 10_000;
@@ -11,7 +12,7 @@ interface Access<Owner, Row> {
 }
 
 /** A row, or a part of one with a long inner list. */
-export interface Piece {
+interface Piece {
   readonly row: unknown;
   /** It continues the piece before it. */
   readonly isRest: boolean;
@@ -27,7 +28,7 @@ export interface Pieces {
 }
 
 /** A list of a summary that may be longer than a page. */
-interface SummaryList {
+export interface SummaryList {
   piecesOf(usage: Usage): Pieces;
   /** A copy of a summary that has this list's rows of all pages. */
   join(usage: Usage, pages: readonly Usage[]): Usage;
@@ -112,3 +113,11 @@ export const summaryLists: readonly SummaryList[] = [
   costList('projects', paidFeatures),
   costList('unpriced'),
 ];
+
+/** Joins the pages of a summary, from the first on. The result is cut unless they include the last one. */
+export function joinPages(pages: readonly [Usage, ...Usage[]]): Usage {
+  const { next: _next, totalRows, ...head } = pages[0];
+  if (totalRows === undefined) return pages[0];
+  const start: Usage = pages.at(-1)?.next === undefined ? { ...head, cut: false } : { ...head, totalRows };
+  return summaryLists.reduce<Usage>((usage, list) => list.join(usage, pages), start);
+}
