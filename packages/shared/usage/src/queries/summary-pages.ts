@@ -10,6 +10,7 @@ export const summaryRowsMax = 2_000;
 export const summaryCharsMax = 1_500_000;
 /** Features come sooner than other rows, since the console needs them all. */
 const featuresPerTurn = 3;
+const featureLists: ReadonlySet<string> = new Set(['features', 'costs.features', 'costs.unpriced']);
 
 /** Splits a summary into pages. Each has all totals, and the next rows of each list. */
 export class PagedSummary {
@@ -26,7 +27,7 @@ export class PagedSummary {
 
   /** Counts from 0. */
   has(number: number): boolean {
-    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1)!)) this.#addPage();
+    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1))) this.#addPage();
     return number === 0 || this.#isUnfinished(this.#starts[number]);
   }
 
@@ -59,7 +60,7 @@ export class PagedSummary {
     while (open.size > 0)
       for (const at of open) {
         const { name, all } = this.#lists[at]!;
-        for (let left = name === 'features' ? featuresPerTurn : 1; left > 0 && open.has(at); left--) {
+        for (let left = featureLists.has(name) ? featuresPerTurn : 1; left > 0 && open.has(at); left--) {
           const piece = all[ends[at]!];
           const rows = ends[at]! - starts[at]!;
           const isFull = chars >= summaryCharsMax || rows === rowsMax;
