@@ -214,6 +214,11 @@ export const querySchema = z.discriminatedUnion('verb', [
       check: z.literal('chain').optional().describe('`chain` checks the hashes of the whole record, but no signatures'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with this many fewer seats'),
       after: nextPage,
+      lists: z
+        .array(nameSchema)
+        .max(queryLimits.listsMax)
+        .optional()
+        .describe('with `after`: continues only these lists, named as in `totalRows`; the same for all further pages'),
     })
     .describe('Summarizes the usage record')
     .meta({ role: 'viewer' }),

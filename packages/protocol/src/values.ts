@@ -244,6 +244,8 @@ export const statusReportSchema = z.object({
   oldestRelease: z.string().optional(),
   /** The hash of the licenses in force, or null if there are none. */
   licenseHash: z.string().nullable(),
+  /** The `revision` of `policyShow`. Only callers with a role get it. */
+  policyRevision: z.string().optional(),
   /** The present license time, which the next command would get, in ISO format. */
   licenseTime: z.string().nullable(),
   /** Whether checkouts are open. They are closed for a while after the servers were formed or recovered. */

@@ -9,7 +9,7 @@ export type OutcomeOf<Verb extends AdminRequest['verb']> = Omit<Outcome, 'result
   readonly result: VerbResult<Verb>;
 };
 
-export type ActivePolicy = VerbResult<'policyShow'>;
+export type ActivePolicy = Pick<VerbResult<'policyShow'>, 'text' | 'revision'>;
 export type PolicyPreview = VerbResult<'policyCheck'>;
 export type PolicyIssues = PolicyPreview['remarks'];
 export type ChangePreview = ReloadPreview & TimelineChange;

@@ -4,7 +4,15 @@ import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import type { SignInRequest } from '@lic/protocol/internal';
-import type { DenialPage, GrantPage, GroupPage, LicenseFiles, UserPage, VerbResult } from '@lic/protocol/internal/api';
+import type {
+  DenialPage,
+  GrantPage,
+  GroupPage,
+  LicenseFiles,
+  PoolPage,
+  UserPage,
+  VerbResult,
+} from '@lic/protocol/internal/api';
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
 import type { OutcomeOf } from './admin-results.ts';
@@ -15,6 +23,7 @@ export interface Answers {
   readonly site: Site;
   readonly licenses: Licenses;
   readonly 'licenses/files': LicenseFiles;
+  readonly pools: PoolPage;
   readonly grants: GrantPage;
   readonly queue: QueuePage;
   readonly denials: DenialPage;

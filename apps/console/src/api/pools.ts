@@ -14,6 +14,12 @@ export function withChangedPools(pools: Pool[], changed: readonly Pool[]): Pool[
   return pools.map((pool) => (features.has(pool.feature) && byKey.get(poolKey(pool))) || pool);
 }
 
+/** Adds the pools that a report has no room for. Its room varies, so it may have begun to list some of them. */
+export function withUnlistedPools(listed: readonly Pool[], unlisted: readonly Pool[]): Pool[] {
+  const keys = new Set(listed.map(poolKey));
+  return [...listed, ...unlisted.filter((pool) => !keys.has(poolKey(pool)))];
+}
+
 /**
  * The pools whose names have all the words, in any case. A suite and a pool of tokens are found by their features too.
  */

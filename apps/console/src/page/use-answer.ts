@@ -10,6 +10,10 @@ const retryMs = 2_000;
 /** The debounce time for a changed query. */
 const typingMs = 120;
 
+/** After a slower answer, a live query pauses for as long as it took, so that a long list is not always loading. */
+const quickMs = 500;
+const pauseMsMax = 10_000;
+
 export interface Answer<Value> {
   readonly value?: Value;
   readonly error?: unknown;
@@ -46,6 +50,7 @@ export function useAnswer<Value>(
       timer.cancel();
       isBusy = true;
       const asked = connection.revision.peek();
+      const startedMs = clock.now();
       try {
         const value = await ask(session.endpoint, signal);
         if (!signal.aborted) setState({ key, value });
@@ -53,7 +58,9 @@ export function useAnswer<Value>(
         if (!signal.aborted) setState((before) => ({ ...(before.key === key ? before : { key }), error }));
         if (isLicError(error) && error.retryable) return runIn(retryMs);
       }
-      if (isLive && asked !== connection.revision.peek()) return runIn(0);
+      const tookMs = clock.now() - startedMs;
+      if (isLive && asked !== connection.revision.peek())
+        return runIn(tookMs > quickMs ? Math.min(tookMs, pauseMsMax) : 0);
       isBusy = false;
       if (refreshMs !== undefined) timer = clock.setTimer(refreshMs, reload);
     };

@@ -1,6 +1,8 @@
 import type { StatusEvent } from '@lic/http-api/internal';
+import { errorMessage } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
+import { allPools, useUnlistedPools } from '../page/all-pools.ts';
 import { drafts, hasLostAccess } from '../page/author.ts';
 import { connection, isHosted, isThroughCommand, rest } from '../page/connection.ts';
 import { isPaused, resumeUpdates } from '../page/pause.ts';
@@ -35,7 +37,7 @@ export function Shell() {
 /** The menu, the tools, and the view that the URL names. */
 function Console() {
   const view = viewNamed(route.value.view);
-  const report = connection.status.value;
+  const report = connection.status.value && { ...connection.status.value, pools: allPools.value };
   const status = report && isHosted() ? withHostedNotices(report) : report;
   const shown = useShownReport(status);
   const subject = view.heading === undefined ? route.value.parameters['name'] : undefined;
@@ -98,6 +100,7 @@ function Console() {
         <ConnectionTrouble />
         <SignInProgress />
         <PauseNotice />
+        {status?.poolsCut && <UnlistedPools />}
         {shown && (
           <Contained key={contentKey} failure={failure}>
             <view.Content status={shown} />
@@ -211,6 +214,17 @@ function ConnectionTrouble() {
       <b>Your token is not valid on {me.server}.</b> An <code>admin.token</code> is valid only on the server that
       created it. A secret from <code>lic admin add</code> is valid on every server that uses TLS, until its role
       expires.
+    </Callout>
+  );
+}
+
+/** Loads the features that the report has no room for, and says so while they are missing. */
+function UnlistedPools() {
+  const { value, error } = useUnlistedPools();
+  if (error === undefined) return value === undefined ? <p aria-busy>Loading more features…</p> : null;
+  return (
+    <Callout tone="warning" isAlert>
+      <b>Some features are missing or outdated.</b> <Message text={errorMessage(error)} />
     </Callout>
   );
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileLogStore } from '@lic/consensus';
 import { encodeConfiguration } from '@lic/consensus/internal';
 import { parseTerms, signLicense, type Terms, verifyLicenses } from '@lic/core';
-import { adminKeyOf, defaultSettings, encodeBase64url, ledgerVersions } from '@lic/core/internal';
+import { adminKeyOf, defaultSettings, encodeBase64url, ledgerVersions, policyCommands } from '@lic/core/internal';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { dayMs, minuteMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
@@ -55,7 +55,7 @@ export async function generateSite(directory: string, size: SiteSize): Promise<G
     ledgerVersion,
   });
   triad.apply({ kind: 'admin', name: 'admin', right: { key, role: 'admin' } });
-  triad.apply({ kind: 'policy', text: policy, document: parsePolicy(policy) });
+  for (const command of policyCommands(policy, parsePolicy(policy), 'first')) triad.apply(command);
 
   const history = new SiteHistory(triad, size);
   const record = new RecordWriter(join(dataOf(directory, serverNames[0]), 'usage'));

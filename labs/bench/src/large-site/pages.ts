@@ -59,7 +59,7 @@ export const viewsLeftOut: Readonly<Record<string, readonly string[]>> = { 'it n
 const untilUsable = `new Promise((resolve) => {
   let idleFrames = 0;
   const look = () => {
-    const isIdle = document.querySelector('main h1') !== null && document.querySelector('[aria-busy=true]') === null;
+    const isIdle = document.querySelector('[type=search]') !== null && document.querySelector('[aria-busy=true]') === null;
     idleFrames = isIdle ? idleFrames + 1 : 0;
     if (idleFrames <= 3) requestAnimationFrame(look);
     else resolve(document.querySelector('main .loaded > [role=alert]')?.textContent ?? undefined);

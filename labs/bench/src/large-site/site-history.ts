@@ -39,12 +39,13 @@ export class SiteHistory {
     const triad = this.#triad;
     const { seats } = this.#size;
     const plain = plainFeatures(this.#size);
-    for (let left = scarceSeats + seats / 20; left > 0; left--)
-      triad.checkout(this.#job(special.scarce, dayMs), () => {});
     for (let owner = 0; owner < seats / 10; owner++)
       triad.apply({ kind: 'name', feature: special.named, user: userName(owner) });
-    for (let index = 0; triad.ledger.summary().grants < seats; index++)
+    for (let index = 0; triad.ledger.summary().grants < seats - scarceSeats; index++)
       triad.checkout(this.#job(index % 10 === 0 ? special.popular : featureName(index % plain), 0), () => {});
+    // Last, because the simulated leader looks at the queue after each command.
+    for (let left = scarceSeats + seats / 20; left > 0; left--)
+      triad.checkout(this.#job(special.scarce, dayMs), () => {});
   }
 
   /** A few features have much of the use, and the last tenth has none. */

@@ -84,7 +84,7 @@ function queryRoutes(backend: ApiBackend, { verb, description, input }: Verb): R
 
 /** Streams the pages of `usageTable`. If a later page fails, the response ends short of its `content-length`. */
 function csvRoute(backend: ApiBackend, summary: Route, summaryInput: z.ZodObject): Route {
-  const input = summaryInput.omit({ after: true }).extend({
+  const input = summaryInput.omit({ after: true, lists: true }).extend({
     table: z.enum(summaryTables).default('pools').describe('`heat` requires `feature`'),
     ...tableFilter,
   });

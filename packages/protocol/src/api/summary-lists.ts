@@ -1,4 +1,5 @@
 // The console imports this file, so it must not import a schema.
+import { ifUsed } from '../if-used.ts';
 import type { Costs } from './renewal.ts';
 import type { FeatureUse, Usage } from './usage.ts';
 
@@ -28,7 +29,7 @@ export interface Pieces {
 }
 
 /** A list of a summary that may be longer than a page. */
-export interface SummaryList {
+interface SummaryList {
   piecesOf(usage: Usage): Pieces;
   /** A copy of a summary that has this list's rows of all pages. */
   join(usage: Usage, pages: readonly Usage[]): Usage;
@@ -99,7 +100,7 @@ const paidFeatures: Access<Costs['groups'][number], { feature: string; cents: nu
 };
 
 /** All lists that grow with a site. */
-export const summaryLists: readonly SummaryList[] = [
+export const summaryLists: readonly SummaryList[] = /* @__PURE__ */ ifUsed(() => [
   usageList('features', idleOwners),
   usageList('pools'),
   usageList('users'),
@@ -112,12 +113,10 @@ export const summaryLists: readonly SummaryList[] = [
   costList('groups', paidFeatures),
   costList('projects', paidFeatures),
   costList('unpriced'),
-];
+]);
 
-/** Joins the pages of a summary, from the first on. The result is cut unless they include the last one. */
+/** The whole summary, from all its pages in order. If they were asked for with `lists`, only those lists are whole. */
 export function joinPages(pages: readonly [Usage, ...Usage[]]): Usage {
-  const { next: _next, totalRows, ...head } = pages[0];
-  if (totalRows === undefined) return pages[0];
-  const start: Usage = pages.at(-1)?.next === undefined ? { ...head, cut: false } : { ...head, totalRows };
-  return summaryLists.reduce<Usage>((usage, list) => list.join(usage, pages), start);
+  const { next: _next, totalRows: _totalRows, ...head } = pages[0];
+  return summaryLists.reduce<Usage>((usage, list) => list.join(usage, pages), { ...head, cut: false });
 }

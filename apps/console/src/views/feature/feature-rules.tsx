@@ -1,4 +1,5 @@
-import type { Endpoint } from '../../api/endpoint.ts';
+import { allRows } from '../../api/all-pages.ts';
+import { connection } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { Loaded } from '../../parts/loaded.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -24,20 +25,14 @@ const columns: readonly Column<Rule>[] = [
   { title: 'Line', kind: 'number', cell: ({ line }) => line },
 ];
 
-const pageRows = 1_000;
-
-async function allRules(endpoint: Endpoint, feature: readonly string[], signal: AbortSignal): Promise<readonly Rule[]> {
-  const rules: Rule[] = [];
-  for (;;) {
-    const { rows, total } = await endpoint.get('rules', { feature, offset: rules.length, limit: pageRows }, signal);
-    rules.push(...rows);
-    if (rows.length === 0 || rules.length >= total) return rules;
-  }
-}
-
 /** The policy's rules for these features, and then those for every feature. */
 export function FeatureRules({ features }: { readonly features: readonly string[] }) {
-  const answer = useAnswer(features.join(), (endpoint, signal) => allRules(endpoint, [...new Set(features)], signal));
+  const query = { feature: [...new Set(features)] };
+  const answer = useAnswer(
+    JSON.stringify([query, connection.status.value?.policyRevision]),
+    (endpoint, signal) => allRows(endpoint, { path: 'rules', query }, signal),
+    { isLive: false },
+  );
   return (
     <Loaded answer={answer}>
       {(rules) => {

@@ -1,7 +1,8 @@
 import { plain } from '@lic/interfaces/internal';
 import { Fragment } from 'preact';
+import { groupsNamed } from '../../api/all-pages.ts';
 import { linkTo, route } from '../../page/route.ts';
-import { useQuery } from '../../page/use-answer.ts';
+import { useAnswer } from '../../page/use-answer.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
@@ -110,8 +111,8 @@ function AllGroups() {
 /** A group of users and a group of hosts may have the same name. */
 function OneGroup({ name }: { readonly name: string }) {
   return (
-    <Loaded answer={useQuery('groups', { name })}>
-      {({ rows }) =>
+    <Loaded answer={useAnswer(name, (endpoint, signal) => groupsNamed(endpoint, name, signal))}>
+      {(rows) =>
         rows.length === 0 ? (
           <p class="muted">The policy has no group "{plain(name)}".</p>
         ) : (

@@ -1,7 +1,8 @@
 import type { GrantPage } from '@lic/protocol/internal/api';
+import { allRows } from '../../api/all-pages.ts';
 import { connection, hasRole } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
-import { useQuery } from '../../page/use-answer.ts';
+import { useAnswer } from '../../page/use-answer.ts';
 import { useFeatureNames } from '../../page/use-feature-names.ts';
 import { Choice } from '../../parts/choice.tsx';
 import { Picker } from '../../parts/picker.tsx';
@@ -76,7 +77,11 @@ function FeatureFilter({ chosen }: { readonly chosen: string }) {
 }
 
 function GroupFilter({ chosen }: { readonly chosen: string }) {
-  const { rows = [] } = useQuery('groups', { limit: 1_000 }, { isLive: false }).value ?? {};
+  const { value: rows = [] } = useAnswer(
+    'groups',
+    (endpoint, signal) => allRows(endpoint, { path: 'groups', query: {} }, signal),
+    { isLive: false },
+  );
   const names = rows.filter(({ kind }) => kind === 'group').map(({ name }) => name);
   if (names.length === 0 && chosen === '') return null;
   const choose = (group: string) => setParameters({ group });

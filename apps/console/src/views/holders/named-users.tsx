@@ -1,4 +1,5 @@
 import { plain } from '@lic/interfaces/internal';
+import { allNamedSeats } from '../../api/all-pages.ts';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { hasRole } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
@@ -41,10 +42,7 @@ export function NamedUsers({ pool }: { readonly pool: Pool }) {
 
 function Owners({ pool }: { readonly pool: Pool }) {
   const { feature, version } = pool;
-  const answer = useAnswer(
-    feature,
-    async (endpoint, signal) => (await endpoint.admin({ verb: 'names', feature }, signal)).result,
-  );
+  const answer = useAnswer(feature, (endpoint, signal) => allNamedSeats(endpoint, feature, signal));
   const actions: SeatColumn = {
     title: 'Actions',
     kind: 'actions',

@@ -1,4 +1,4 @@
-import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import { useLayoutEffect } from 'preact/hooks';
 import { type ActivePolicy, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
 import { drafts } from '../../page/author.ts';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
@@ -7,17 +7,23 @@ import { useAnswer } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
 import { type Action, askToConfirm, send } from '../../parts/confirmation.tsx';
 import { Failure, Loaded } from '../../parts/loaded.tsx';
-import { countText } from '../../text/numbers.ts';
 import { PolicyConflict } from './policy-conflict.tsx';
 import { afterDiscard, afterEdit, afterRestore, firstLines, isTextOf } from './policy-draft.ts';
 import { PolicySyntax } from './policy-syntax.tsx';
 import { Issues, PolicyTrial } from './policy-trial.tsx';
+import { TextEditor } from './text-editor.tsx';
 
 /** The policy in force, to be edited, tried and applied. */
 export function PolicyEditor() {
+  // A policy may have megabytes, so it is loaded only when it has changed. The previous release does not report that.
+  const revision = connection.status.value?.policyRevision;
   const answer = useAnswer(
-    'policy',
-    async (endpoint, signal) => (await endpoint.admin({ verb: 'policyShow' }, signal)).result,
+    revision ?? '',
+    async (endpoint, signal): Promise<ActivePolicy> => {
+      const { text, revision } = (await endpoint.admin({ verb: 'policyShow' }, signal)).result;
+      return { text, revision };
+    },
+    { isLive: revision === undefined },
   );
   return <Loaded answer={answer}>{(current) => <PolicyForm current={current} />}</Loaded>;
 }
@@ -55,10 +61,7 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
   const issues = policyIssuesOf(trial.error);
   return (
     <div class="halves policy">
-      <div>
-        <Editor text={text} onEdit={edit} />
-        <small>{countText(text.trimEnd().split('\n').length, 'line')}</small>
-      </div>
+      <TextEditor text={text} onEdit={edit} />
       <div class="stack trial">
         <div class="row">
           <button type="button" aria-disabled={trial.isRunning} onClick={() => trial.run(tryOut)}>
@@ -109,34 +112,6 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
         )}
         <PolicySyntax />
       </div>
-    </div>
-  );
-}
-
-/** A text with line numbers, which denials and errors use to cite rules. */
-function Editor({ text, onEdit }: { readonly text: string; readonly onEdit: (text: string) => void }) {
-  const gutter = useRef<HTMLPreElement>(null);
-  const numbers = useMemo(
-    () =>
-      text
-        .split('\n')
-        .map((_line, index) => index + 1)
-        .join('\n'),
-    [text],
-  );
-  return (
-    <div class="editor">
-      <pre ref={gutter} aria-hidden="true">
-        {numbers}
-      </pre>
-      <textarea
-        aria-label="Policy, in YAML"
-        spellcheck={false}
-        autocapitalize="off"
-        value={text}
-        onInput={(event) => onEdit(event.currentTarget.value)}
-        onScroll={(event) => gutter.current?.scrollTo(0, event.currentTarget.scrollTop)}
-      />
     </div>
   );
 }

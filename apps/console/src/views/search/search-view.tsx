@@ -53,6 +53,7 @@ export function SearchView({ status: { pools } }: { readonly status: StatusEvent
                   href={linkTo('feature', { name })}
                 />
               ))}
+              {covered.length > coveredShown && <small>and {numberText(covered.length - coveredShown)} more</small>}
             </p>
           )}
           <PoolTable pools={found} filter={q} limit={5} />

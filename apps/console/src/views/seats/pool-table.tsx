@@ -146,7 +146,8 @@ function inUse(pool: Pool) {
 }
 
 function reservedCell(pool: Pool) {
-  return <span title={plain(describeReservations(pool) ?? '')}>{countCell(pool.reserved ?? 0)}</span>;
+  const unlisted = pool.reservationsCut ? 'Open the feature to see the rules that reserve them' : '';
+  return <span title={plain(describeReservations(pool) ?? unlisted)}>{countCell(pool.reserved ?? 0)}</span>;
 }
 
 function countCell(count: number) {

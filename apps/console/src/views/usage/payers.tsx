@@ -25,10 +25,16 @@ const unused = '\n';
 
 const percentText = (share: number) => `${numberText(100 * share)}%`;
 
+/** The kind of payers that the URL names. */
+export function chosenPayers(): 'groups' | 'projects' {
+  const [by] = kinds.find(([name]) => name === route.value.parameters['by']) ?? kinds[0];
+  return by;
+}
+
 /** Use and costs by group or project. Choosing one shows its features. */
 export function Payers({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
   const { parameters } = route.value;
-  const [by] = kinds.find(([name]) => name === parameters['by']) ?? kinds[0];
+  const by = chosenPayers();
   const payers = useMemo(() => payersOf(usage, by), [usage, by]);
   const { costs } = usage;
   const noun = by === 'groups' ? 'Group' : 'Project';

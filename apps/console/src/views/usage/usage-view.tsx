@@ -13,12 +13,12 @@ import { chosenVariant } from '../curve/variants.ts';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureUsage } from './feature-usage.tsx';
-import { fetchUsage } from './fetch-usage.ts';
 import { LongHolds } from './long-holds.tsx';
-import { Payers } from './payers.tsx';
+import { chosenPayers, Payers } from './payers.tsx';
 import { type Period, periodOf } from './period.ts';
 import { Renewal } from './renewal.tsx';
 import { UsageFilters } from './usage-filters.tsx';
+import { type FirstPage, WholeLists } from './whole-lists.tsx';
 
 const tabs = [
   { name: 'features', label: 'Features' },
@@ -40,31 +40,28 @@ export function UsageView() {
 function Report({ feature }: { readonly feature: string | undefined }) {
   const period = periodOf(route.value.parameters, nowMs.value);
   const query = { ...period, feature };
-  const answer = useAnswer(JSON.stringify(query), (endpoint, signal) => fetchUsage(endpoint, query, signal), {
-    isLive: false,
-  });
-  const variants = answer.value?.features.filter((one) => one.feature === feature) ?? [];
+  const answer = useAnswer(
+    JSON.stringify(query),
+    async (endpoint, signal): Promise<FirstPage> => ({ query, first: await endpoint.get('usage', query, signal) }),
+    { isLive: false },
+  );
+  const variants = answer.value?.first.features.filter((one) => one.feature === feature) ?? [];
   const row = chosenVariant(variants, route.value.parameters);
   return (
     <>
       <UsageFilters period={period} feature={feature} row={row} />
       <Loaded answer={answer}>
-        {(usage) => (
+        {(page) => (
           <>
-            <Gaps usage={usage} />
+            <Gaps usage={page.first} />
             {feature === undefined ? (
-              <AllFeatures usage={usage} period={period} />
+              <AllFeatures page={page} period={period} />
             ) : (
-              <FeatureUsage usage={usage} period={period} feature={feature} row={row} />
+              <WholeLists page={page}>
+                {(usage) => <FeatureUsage usage={usage} period={period} feature={feature} row={row} />}
+              </WholeLists>
             )}
-            {usage.from && usage.to && (
-              <small>
-                Records from <Moment at={usage.from} /> to <Moment at={usage.to} />.{' '}
-                {usage.cut && 'Very long lists show only the top rows. The CSV files contain all rows. '}
-                {usage.folded &&
-                  `There are too many ${usage.folded.join(' and ')} to tell apart, so some count as “(others)”.`}
-              </small>
-            )}
+            <Extent usage={page.first} />
           </>
         )}
       </Loaded>
@@ -72,25 +69,54 @@ function Report({ feature }: { readonly feature: string | undefined }) {
   );
 }
 
-function AllFeatures({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
+function AllFeatures({ page, period }: { readonly page: FirstPage; readonly period: Period }) {
   const { name: tab } = tabs.find(({ name }) => name === route.value.parameters['tab']) ?? tabs[0];
+  const payers = chosenPayers();
+  const lists = {
+    features: ['features'],
+    payers: ['features', payers, `costs.${payers}`, 'costs.unpriced'],
+    holds: ['longHolds'],
+    denials: ['denials'],
+  }[tab];
   return (
     <div class="card report">
       <Tabs label="Reports" tabs={tabs} chosen={tab} onChoose={(tab) => setParameters({ tab, payer: undefined })}>
-        {tab === 'features' && <Renewal usage={usage} period={period} />}
-        {tab === 'payers' && <Payers usage={usage} period={period} />}
-        {tab === 'holds' && <LongHolds usage={usage} period={period} />}
-        {tab === 'denials' && (
-          <>
-            <div class="spread">
-              <p class="muted">More seats would have prevented only the denials for lack of seats.</p>
-              <CsvButton table="denials" query={period} />
-            </div>
-            <DenialCounts denials={usage.denials} />
-          </>
-        )}
+        <WholeLists page={page} lists={lists}>
+          {(usage) => (
+            <>
+              {tab === 'features' && <Renewal usage={usage} period={period} />}
+              {tab === 'payers' && <Payers usage={usage} period={period} />}
+              {tab === 'holds' && <LongHolds usage={usage} period={period} />}
+              {tab === 'denials' && <AllDenials usage={usage} period={period} />}
+            </>
+          )}
+        </WholeLists>
       </Tabs>
     </div>
+  );
+}
+
+function AllDenials({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
+  return (
+    <>
+      <div class="spread">
+        <p class="muted">More seats would have prevented only the denials for lack of seats.</p>
+        <CsvButton table="denials" query={period} />
+      </div>
+      <DenialCounts denials={usage.denials} />
+    </>
+  );
+}
+
+/** Says which records the figures are from. Servers of the previous release cut long lists, and offer no more pages. */
+function Extent({ usage: { from, to, cut, next, folded } }: { readonly usage: Usage }) {
+  if (from === null || to === null) return null;
+  return (
+    <small>
+      Records from <Moment at={from} /> to <Moment at={to} />.{' '}
+      {cut && next === undefined && 'Very long lists show only the top rows. The CSV files contain all rows. '}
+      {folded && `There are too many ${folded.join(' and ')} to tell apart, so some count as “(others)”.`}
+    </small>
   );
 }
 

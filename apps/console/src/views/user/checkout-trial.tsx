@@ -1,8 +1,8 @@
 import { pluralForm } from '@lic/interfaces/internal';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
+import { allPools } from '../../page/all-pools.ts';
 import { drafts } from '../../page/author.ts';
-import { connection } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useFeatureNames } from '../../page/use-feature-names.ts';
@@ -25,9 +25,7 @@ export function CheckoutTrial({ user, hosts }: { readonly user: string; readonly
   const values: Readonly<Record<string, string | undefined>> = { host: hosts[0], ...typed };
   const request = trialRequest(user, feature, values);
   const problem = trialProblem(request);
-  const versions = (connection.status.value?.pools ?? []).flatMap((pool) =>
-    pool.feature === feature ? pool.version : [],
-  );
+  const versions = allPools.value.flatMap((pool) => (pool.feature === feature ? pool.version : []));
   const suggestions: Readonly<Record<string, readonly string[]>> = { host: hosts, version: versions };
   return (
     <Card title="Would a checkout succeed now?">

@@ -4,7 +4,7 @@ import { noticeText } from '@lic/protocol/internal';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { withStoredText } from '../../cluster/replica/stored-wording.ts';
 import { findNotice, type NoticeSource } from '../../observe/status/acknowledgements.ts';
-import { revisionOf } from './policy-revision.ts';
+import { revisionOf } from '../../observe/status/policy-revision.ts';
 
 export type SubjectParts = Pick<ServerContext, 'ledger' | 'license'> & { readonly reports: NoticeSource };
 

@@ -5,7 +5,7 @@ import { adminKeyOf, decodeCommand, encodeCommand, parseActionFields, policyComm
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import type { LogEntry, Runtime } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';
-import { revisionOf } from '../audit/policy-revision.ts';
+import { revisionOf } from '../../observe/status/policy-revision.ts';
 
 export type AccessChange = Extract<
   LedgerCommand,

@@ -21,6 +21,7 @@ import { frequentElectionNotices } from './frequent-elections.ts';
 import { heldUpgradeNotices } from './held-upgrade.ts';
 import { pathsOf, withMtuAdvice } from './path-notices.ts';
 import { pendingSettingNotices } from './pending-settings.ts';
+import { KeptRevision } from './policy-revision.ts';
 import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { grantsInReport, type ReportGrantsParts } from './report-grants.ts';
@@ -89,6 +90,7 @@ interface LedgerFacts {
  */
 export class StatusService {
   readonly #parts: StatusServiceParts;
+  readonly #policyRevision = new KeptRevision();
   readonly #survey: ServerSurvey;
   readonly #work: ReportWork;
   readonly #reports: SharedWork<RenderedReport>;
@@ -311,6 +313,7 @@ export class StatusService {
       ...(oldestRelease !== undefined && { oldestRelease }),
       licenseHash: summary.licenseHash,
       licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
+      policyRevision: this.#policyRevision.of(ledger.policy()?.text),
       open: summary.isOpen && !summary.isYielding,
       ...(openFeatures > 0 && { openFeatures }),
       ...(summary.isYielding && { yieldsTo: summary.rivals.flatMap(({ server }) => nameOf(server) ?? []) }),

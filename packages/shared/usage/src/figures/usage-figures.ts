@@ -24,7 +24,7 @@ export const periodRowsMax = 500_000;
 const defaultTarget = 99;
 
 /** What a summary shows of a tally. */
-export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after'> & {
+export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after' | 'lists'> & {
   /** Receives the model of demand of each floating pool that is listed. */
   readonly onModel?: (use: FeatureUse, model: Pick<DemandModel, 'outcomeWith'>) => void;
 };

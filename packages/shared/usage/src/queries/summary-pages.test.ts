@@ -1,6 +1,6 @@
 import type { Usage } from '@lic/protocol/api';
 import { innerRowsMax, joinPages } from '@lic/protocol/internal/api';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { msAt, Story } from '../testing/records.ts';
 import { CapacityReport } from './capacity-report.ts';
 import { SummaryPages, summaryCharsMax } from './summary-pages.ts';
@@ -40,8 +40,25 @@ it('splits a summary into bounded pages, which any reader continues and which ad
   expect(pages.map(({ continued }) => continued).filter(Boolean)).toEqual([['denials', 'costs.groups'], ['denials']]);
   for (const page of pages) expect(JSON.stringify(page).length).toBeLessThan(1.1 * summaryCharsMax);
   expect(JSON.stringify(joinPages(pages)) === JSON.stringify(whole)).toBe(true);
-  expect(joinPages([pages[0]]).cut).toBe(true);
 
   const changed = new SummaryPages(async () => ({ ...whole, users: whole.users.slice(0, -1) }));
   await expect(changed.page({ nowMs, after: pages[0].next })).rejects.toThrow('changed during the export');
+});
+
+it('continues only the chosen lists, and computes the summary once for several choices', { tags: 'slow' }, async () => {
+  const whole = largeSummary();
+  const compute = vi.fn(async () => whole);
+  const reader = new SummaryPages(compute);
+  const first = await reader.page({ nowMs });
+  const withWhole = async (list: string): Promise<Usage> => {
+    const pages: [Usage, ...Usage[]] = [first];
+    for (let after = first.next; after !== undefined; after = pages.at(-1)?.next)
+      pages.push(await reader.page({ nowMs, after, lists: [list] }));
+    return joinPages(pages);
+  };
+  const lengthsOf = ({ features, users }: Usage): number[] => [features.length, users.length];
+  expect(lengthsOf(await withWhole('features'))).toEqual([3_000, first.users.length]);
+  expect(lengthsOf(await withWhole('users'))).toEqual([first.features.length, 5_000]);
+  expect(lengthsOf(await withWhole('longHolds'))).toEqual(lengthsOf(first));
+  expect(compute).toHaveBeenCalledOnce();
 });

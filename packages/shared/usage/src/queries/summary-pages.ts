@@ -8,9 +8,6 @@ import type { SummaryQuery } from './usage-reader.ts';
 export const summaryRowsMax = 2_000;
 /** A page is parsed and encoded in the server's event loop. It ends with the row that reaches this size as JSON. */
 export const summaryCharsMax = 1_500_000;
-/** Features come sooner than other rows, since the console needs them all. */
-const featuresPerTurn = 3;
-const featureLists: ReadonlySet<string> = new Set(['features', 'costs.features', 'costs.unpriced']);
 
 /** Splits a summary into pages. Each has all totals, and the next rows of each list. */
 export class PagedSummary {
@@ -19,15 +16,24 @@ export class PagedSummary {
   /** For each page that is known so far, its first piece of each list. */
   readonly #starts: (readonly number[])[];
 
-  constructor(usage: Usage) {
+  /** The names of the lists that go on after the first page. Undefined: all. */
+  readonly #chosen: readonly string[] | undefined;
+
+  constructor(usage: Usage, chosen?: readonly string[]) {
     this.#usage = usage;
+    this.#chosen = chosen;
     this.#lists = summaryLists.map((list) => list.piecesOf(usage));
     this.#starts = [this.#lists.map(() => 0)];
   }
 
+  /** The same summary with the same first page, whose further pages have only these lists. */
+  choosing(names: readonly string[] | undefined): PagedSummary {
+    return names?.join() === this.#chosen?.join() ? this : new PagedSummary(this.#usage, names);
+  }
+
   /** Counts from 0. */
   has(number: number): boolean {
-    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1))) this.#addPage();
+    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1)!)) this.#addPage();
     return number === 0 || this.#isUnfinished(this.#starts[number]);
   }
 
@@ -47,29 +53,29 @@ export class PagedSummary {
   }
 
   #isUnfinished(starts: readonly number[] | undefined): boolean {
-    return starts !== undefined && this.#lists.some(({ all }, at) => starts[at]! < all.length);
+    return starts !== undefined && this.#openLists(starts).some((at) => starts[at]! < this.#lists[at]!.all.length);
+  }
+
+  /** The indexes of the lists that the page with these starts may have rows of. */
+  #openLists(starts: readonly number[]): readonly number[] {
+    const chosen = starts === this.#starts[0] ? undefined : this.#chosen;
+    return this.#lists.flatMap(({ name }, at) => ((chosen?.includes(name) ?? true) ? at : []));
   }
 
   /** The lists take turns, so that a long one does not crowd out the others. */
   #addPage(): void {
     const rowsMax = this.#starts.length === 1 ? summaryRowsMax : Number.POSITIVE_INFINITY;
-    const starts = this.#starts.at(-1)!;
-    const ends = [...starts];
-    const open = new Set(this.#lists.keys());
+    const ends = [...this.#starts.at(-1)!];
+    const open = new Set(this.#openLists(this.#starts.at(-1)!));
     let chars = 0;
-    while (open.size > 0)
+    for (let rows = 0; rows < rowsMax && open.size > 0; rows++)
       for (const at of open) {
-        const { name, all } = this.#lists[at]!;
-        for (let left = featureLists.has(name) ? featuresPerTurn : 1; left > 0 && open.has(at); left--) {
-          const piece = all[ends[at]!];
-          const rows = ends[at]! - starts[at]!;
-          const isFull = chars >= summaryCharsMax || rows === rowsMax;
-          // The rest of a row begins a page, so that no page has a row twice.
-          if (piece === undefined || isFull || (piece.isRest && rows > 0)) open.delete(at);
-          else {
-            chars += JSON.stringify(piece.row).length;
-            ends[at]!++;
-          }
+        const piece = this.#lists[at]!.all[ends[at]!];
+        // The rest of a row begins a page, so that no page has a row twice.
+        if (piece === undefined || chars >= summaryCharsMax || (piece.isRest && rows > 0)) open.delete(at);
+        else {
+          chars += JSON.stringify(piece.row).length;
+          ends[at]!++;
         }
       }
     this.#starts.push(ends);
@@ -87,16 +93,18 @@ export class SummaryPages {
   }
 
   /** Rejects with `USAGE_RECORD_UNREADABLE` if the page can't belong to the same summary as the first one. */
-  async page({ after, ...query }: SummaryQuery): Promise<Usage> {
+  async page({ after, lists, ...query }: SummaryQuery): Promise<Usage> {
     const { result, position } = await this.#kept.find(after, async (end) => {
       const pages = new PagedSummary(await this.#whole({ ...query, ...end }));
       // The first page has the totals, and the length of each list. Hashing all pages would slow down its answer.
       const first = pages.page(0);
       return { pages, id: pagedIdOf(first.to, first.cut ? sha256Hex(JSON.stringify(first)) : '') };
     });
-    const page = result.pages.page(position);
-    if (result.pages.has(position + 1)) return { ...page, next: this.#kept.keep(result, position + 1) };
-    this.#kept.forget(result);
+    const pages = result.pages.choosing(after === undefined ? undefined : lists);
+    const page = pages.page(position);
+    if (pages.has(position + 1)) return { ...page, next: this.#kept.keep({ ...result, pages }, position + 1) };
+    // A caller that has chosen some lists may ask for others.
+    if (lists === undefined) this.#kept.forget(result);
     return page;
   }
 }
