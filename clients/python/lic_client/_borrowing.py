@@ -27,6 +27,17 @@ TOKEN_BYTES_MAX = 512 * 1024 - 64
 NOT_RETURNABLE = "BORROW_NOT_RETURNABLE"
 
 
+def _fits_message(token: str) -> bool:
+    return len(json.dumps(token)) <= TOKEN_BYTES_MAX
+
+
+def _without_licenses(token: str) -> str:
+    """Empties the list of licenses. Only a key and a signature follow that list, so its bracket is the last."""
+    head, opening, rest = token.partition('"licenses":[')
+    _, closing, tail = rest.rpartition("]")
+    return head + opening + closing + tail
+
+
 def ends_of(duration: float | None, until: datetime | None) -> Message:
     """The field `ends` of a request."""
     if until is None:
@@ -84,7 +95,9 @@ class Borrowing:
 
     def present(self) -> None:
         text = stored_token(self._file)["token"]
-        if len(json.dumps(text)) > TOKEN_BYTES_MAX:
+        if not _fits_message(text):
+            text = _without_licenses(text)
+        if not _fits_message(text):
             raise LicenseError("REFUSED", "The borrow is too long to be presented. It stays valid until it expires.")
         self._ask({"t": "present", "token": text})
 

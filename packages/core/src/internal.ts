@@ -1,6 +1,13 @@
 // Code that only lic's own packages use. It may change in any version.
 
-export { type BorrowTokenFields, borrowTimeMs, signBorrowToken, verifyBorrowToken } from './borrow/borrow-token.ts';
+export {
+  type BorrowTokenFields,
+  borrowTimeMs,
+  signBorrowToken,
+  verifyBorrowToken,
+  verifyPresentedToken,
+  withoutLicenses,
+} from './borrow/borrow-token.ts';
 export { isSameHostName } from './borrow/host-name.ts';
 export { claimAt, nameIn, whyNoRole } from './credentials/claims.ts';
 export { pastedSecret } from './credentials/pasted-secret.ts';

@@ -311,12 +311,20 @@ bool borrowing_take(const struct borrowing *borrowing) {
 }
 
 /** A server can't read the id of a message that is too long, so it would never answer. */
-static bool check_presentable(const char *token, lic_error *error) {
+static bool fits_message(const char *token) {
   struct buffer quoted = {0};
   json_put_text(&quoted, NULL, token);
   bool fits = quoted.length <= PRESENTED_BYTES_MAX;
   buffer_free(&quoted);
-  return fits || fail(error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
+  return fits;
+}
+
+/** Only a key and a signature follow the list of licenses, so its bracket is the last. */
+static void remove_licenses(char *token) {
+  static const char opening[] = "\"licenses\":[";
+  char *from = strstr(token, opening);
+  const char *end = from == NULL ? NULL : strrchr(from, ']');
+  if (end != NULL) memmove(from + strlen(opening), end, strlen(end) + 1);
 }
 
 static bool present_there(const struct borrowing *borrowing, const void *token) {
@@ -328,11 +336,22 @@ static bool present_there(const struct borrowing *borrowing, const void *token) 
   return fail_without_memory(borrowing->error);
 }
 
+/** Presents a token, without its licenses if they don't fit the message. */
+static bool present_token(const struct borrowing *borrowing, const char *token) {
+  char *sent = text_duplicate(token);
+  if (sent == NULL) return fail_without_memory(borrowing->error);
+  if (!fits_message(sent)) remove_licenses(sent);
+  bool is_presented = false;
+  if (fits_message(sent)) is_presented = lender_ask(borrowing, token, present_there, sent);
+  else fail(borrowing->error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
+  free(sent);
+  return is_presented;
+}
+
 bool borrowing_present(const struct borrowing *borrowing) {
   struct borrow_file file;
-  bool is_presented = borrow_file_load_usable(&file, borrowing->path, borrowing->error) &&
-                      check_presentable(file.record.token, borrowing->error) &&
-                      lender_ask(borrowing, file.record.token, present_there, file.record.token);
+  bool is_presented =
+      borrow_file_load_usable(&file, borrowing->path, borrowing->error) && present_token(borrowing, file.record.token);
   borrow_file_free(&file);
   return is_presented;
 }

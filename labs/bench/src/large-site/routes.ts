@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { withoutLicenses } from '@lic/core/internal';
 import { sleep } from '@lic/support/waiting';
 import * as fixtures from './fixtures.ts';
 import type { Item, JobSize, Outcome } from './item.ts';
@@ -158,7 +159,7 @@ export const changingRoutes: readonly RouteItem[] = [
     seq: 1,
   })),
   post('borrow', 'fixed', fixtures.borrowRequest),
-  post('present', 'fixed', async (site) => ({ token: (await fixtures.borrowSeat(site)).token })),
+  post('present', 'fixed', async (site) => ({ token: withoutLicenses((await fixtures.borrowSeat(site)).token) })),
   post('return', 'fixed', async (site) => ({ key: (await fixtures.borrowSeat(site)).key })),
   post('consume', 'fixed', () => ({ ...fixtures.seatRequest(), feature: metered })),
   post('admin/return', 'fixed', async (site) => ({ borrow: (await fixtures.borrowSeat(site)).id })),

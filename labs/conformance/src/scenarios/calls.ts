@@ -105,6 +105,21 @@ export const callScenarios: readonly Scenario[] = [
     },
   },
   {
+    name: 'calls: a borrow is presented without licenses that exceed a message',
+    async play(player) {
+      const server = await player.fake({ features });
+      const product = await player.open(server);
+      let expected = '';
+      const edit = (token: string): string => {
+        expected = JSON.stringify({ ...JSON.parse(token), licenses: [] });
+        return token.replace('"licenses":["', `$&${' '.repeat(600_000)}`);
+      };
+      await product.presentBorrow(await borrowFile(player, server, { edit }));
+      const { token } = await server.untilHeard('present');
+      expectThat(token === expected, 'The token was not presented with an empty list of licenses.');
+    },
+  },
+  {
     name: 'calls: a checkout falls back to a borrow only without servers, and within its count',
     isSlow: true,
     async play(player) {

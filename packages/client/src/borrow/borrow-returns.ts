@@ -1,5 +1,5 @@
 import type { BorrowToken, VendorKeys } from '@lic/core';
-import { verifyBorrowToken } from '@lic/core/internal';
+import { verifyBorrowToken, withoutLicenses } from '@lic/core/internal';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol/internal';
 import { ClientError } from '../errors/errors.ts';
@@ -128,22 +128,23 @@ export class BorrowReturns {
     }
   }
 
-  /** Presents the borrow token to the servers. */
+  /** Presents the borrow token to the servers, without its licenses if they don't fit the message. */
   async present(store: BorrowStore): Promise<void> {
     const stored = await loadBorrow(store);
     if (stored === undefined || !('token' in stored))
       throw new LicError('BORROW_UNKNOWN', 'The borrow store contains no borrow token.');
     const { messageBytesMax: limit } = protocolLimits;
-    const message = { t: 'present', id: 1, token: stored.token } as const;
-    // A server can't read the id of a longer message, so it would never answer. The token contains all licenses of the
-    // triad.
-    if (isLongerThan(encodeClientMessage(message), limit))
+    // A server can't read the id of a longer message, so it would never answer.
+    const fits = (text: string): boolean =>
+      !isLongerThan(encodeClientMessage({ t: 'present', id: Number.MAX_SAFE_INTEGER, token: text }), limit);
+    const token = fits(stored.token) ? stored.token : withoutLicenses(stored.token);
+    if (!fits(token))
       throw new ClientError(
         'REFUSED',
         `The borrow token is too large to present to a server (over ${limit} bytes). The borrow remains valid until it expires.`,
         { code: 'BAD_MESSAGE', limit },
       );
-    await this.#parts.send({ t: 'present', token: stored.token }, claimedServer(stored.token));
+    await this.#parts.send({ t: 'present', token }, claimedServer(stored.token));
   }
 
   /** Verifies a token without checking its host, because the servers take a borrow back from whoever knows its id. */

@@ -265,6 +265,10 @@ describe('a client that borrows', () => {
       details: { limit: protocolLimits.messageBytesMax },
     });
     expect(served.triad.received.get('present')).toBe(1);
+    const token = JSON.stringify({ licenses: ['x'.repeat(protocolLimits.messageBytesMax)] });
+    await long.save(JSON.stringify({ token, markMs: 0 }));
+    await served.run(client.presentBorrow(long));
+    expect(served.triad.received.get('present')).toBe(2);
   });
 
   test('never takes a second seat, whatever crashes meanwhile', { tags: 'slow' }, async () => {

@@ -1,8 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { ed25519Scheme } from '#crypto';
+import { parseLicense } from '../license/parse-license.ts';
 import { sampleTerms } from '../license/sample-license.test.data.ts';
 import { signLicense } from '../license/sign-license.ts';
-import { type BorrowTokenFields, borrowTimeMs, signBorrowToken, verifyBorrowToken } from './borrow-token.ts';
+import {
+  type BorrowTokenFields,
+  borrowTimeMs,
+  signBorrowToken,
+  verifyBorrowToken,
+  verifyPresentedToken,
+  withoutLicenses,
+} from './borrow-token.ts';
 
 const keysOf = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));
 const [vendor, server, foreign] = await Promise.all([keysOf(1), keysOf(2), keysOf(3)]);
@@ -29,6 +37,7 @@ const fields: BorrowTokenFields = {
 };
 const sign = (changes: Partial<BorrowTokenFields> = {}, by = server) =>
   signBorrowToken({ ...fields, ...changes }, by.privateKeyPem);
+const active = { texts: [license], combined: parseLicense(license) };
 const verify = (text: string, vendorPublicKey = vendor.publicKey, host = 'laptop') =>
   verifyBorrowToken(text, { vendorPublicKey, host });
 const refuses = (text: string, code: string, ...rest: readonly string[]) =>
@@ -52,11 +61,33 @@ describe('a borrow token', () => {
   });
 
   it('is verified by servers that have its license in force, after the vendor key is retired', async () => {
-    const shown = { vendorPublicKey: foreign.publicKey, inForce: [license] };
-    await expect(verifyBorrowToken(await sign(), shown)).resolves.toMatchObject(fields);
-    await expect(verifyBorrowToken(await sign({}, foreign), shown)).rejects.toMatchObject({
+    await expect(verifyPresentedToken(await sign(), foreign.publicKey, active)).resolves.toMatchObject(fields);
+    await expect(verifyPresentedToken(await sign({}, foreign), foreign.publicKey, active)).rejects.toMatchObject({
       code: 'BORROW_SIGNATURE',
     });
+  });
+
+  it('may be presented without its licenses, if they are the active ones', async () => {
+    const vendorData = '"licenses":[]';
+    const text = withoutLicenses(await sign({ vendorData }));
+    expect(JSON.parse(text)).toMatchObject({ vendorData, licenses: [] });
+    await expect(verifyPresentedToken(text, vendor.publicKey, active)).resolves.toMatchObject({
+      ...fields,
+      vendorData,
+    });
+    await refuses(text, 'BORROW_INVALID');
+  });
+
+  it.each([
+    ['other licenses', () => sign({ licenses: [`${license} `] })],
+    ['a signer that they do not list', () => sign({ server: foreign.publicKey }, foreign)],
+  ])('is refused without its licenses, if it has %s', async (_, signed) => {
+    await expect(verifyPresentedToken(withoutLicenses(await signed()), vendor.publicKey, active)).rejects.toMatchObject(
+      {
+        code: 'BORROW_SIGNATURE',
+        message: expect.stringContaining('does not match the active licenses'),
+      },
+    );
   });
 
   it.each([

@@ -5,7 +5,7 @@ import { schemeFor } from '../crypto/signature.ts';
 import type { VendorKeys } from '../crypto/vendor-keys.ts';
 import { canonicalize } from '../json/canonicalize.ts';
 import { parseJson } from '../json/parse-json.ts';
-import { licenseLimits } from '../license/license.ts';
+import { type License, licenseLimits } from '../license/license.ts';
 import { combineLicenses } from '../license/license-set.ts';
 import { parseLicense } from '../license/parse-license.ts';
 import { verifyLicense } from '../license/sign-license.ts';
@@ -16,6 +16,7 @@ import { isSameHostName } from './host-name.ts';
 const licensesMax = 32;
 const nameCharsMax = 128;
 const name = z.string().min(1).max(nameCharsMax);
+const licenseTexts = z.array(z.string().max(licenseLimits.textBytesMax)).max(licensesMax);
 
 /**
  * A borrow token proves to a client that it has borrowed seats, without a connection to any server. The leader that
@@ -45,7 +46,7 @@ const borrowTokenSchema = z.strictObject({
   /** The triad instance that granted the borrow. */
   instance: name,
   /** The license files that were in force when the seats were borrowed. */
-  licenses: z.array(z.string().max(licenseLimits.textBytesMax)).min(1).max(licensesMax),
+  licenses: licenseTexts.min(1),
   /** The public identity key of the server that signed the token. */
   server: z.string().max(nameCharsMax),
   /** The server's signature in base64url, over the canonical form (RFC 8785) of all other fields. */
@@ -82,32 +83,16 @@ export const signBorrowToken = async (
  * `untilMs` with {@link borrowTimeMs}.
  *
  * @param vendorPublicKey The vendor's key, or several. The keys must come from the product, never from the token.
- * @param host The host that the token must be for, in any case and domain. Absent if the token is only presented or
- * returned.
- * @param inForce License texts of the triad that the token is presented to. They were verified when they were loaded,
- * and their vendor key may have been retired since.
+ * @param host The host that the token must be for, in any case and domain. Absent if the token is only returned.
  * @throws `BORROW_INVALID` naming what is wrong; `BORROW_SIGNATURE`; `BORROW_OTHER_HOST`; what `verifyLicense` and
  * `combineLicenses` throw.
  */
 export const verifyBorrowToken = async (
   text: string,
-  {
-    vendorPublicKey,
-    host,
-    inForce = [],
-  }: { readonly vendorPublicKey: VendorKeys; readonly host?: string; readonly inForce?: readonly string[] },
+  { vendorPublicKey, host }: { readonly vendorPublicKey: VendorKeys; readonly host?: string },
 ): Promise<BorrowToken> => {
   const token = read(text);
-  const licenses = [];
-  for (const license of token.licenses)
-    licenses.push(inForce.includes(license) ? parseLicense(license) : await verifyLicense(license, vendorPublicKey));
-  const { id, servers } = combineLicenses(licenses);
-  if (!servers.some(({ key }) => key === token.server))
-    throw refusal('BORROW_SIGNATURE', `license ${id} does not list the server ${token.server} that signed it`);
-  const { signature, ...signed } = token;
-  const bytes = decodeBase64url(signature);
-  if (bytes === null || !(await schemeFor('Ed25519').verify(token.server, bytesOf(signed), bytes)))
-    throw refusal('BORROW_SIGNATURE', 'it was modified after it was signed');
+  await checkSignature(token, await licenseOf(token, vendorPublicKey));
   if (host !== undefined && !isSameHostName(token.host, host))
     throw new LicError(
       'BORROW_OTHER_HOST',
@@ -116,8 +101,64 @@ export const verifyBorrowToken = async (
   return token;
 };
 
+/** The licenses of a triad. They were verified when they were loaded, and their vendor key may have been retired since. */
+interface ActiveLicenses {
+  readonly texts: readonly string[];
+  readonly combined: Signers;
+}
+
+type Signers = Pick<License, 'id' | 'servers'>;
+
+/**
+ * Like {@link verifyBorrowToken}, at the triad that a token is presented to. An empty list of licenses stands for the
+ * active ones, which may be too large for a client's message.
+ */
+export async function verifyPresentedToken(
+  text: string,
+  vendorPublicKey: VendorKeys,
+  active: ActiveLicenses,
+): Promise<BorrowToken> {
+  const presented = read(text, borrowTokenSchema.extend({ licenses: licenseTexts }));
+  if (presented.licenses.length > 0) {
+    await checkSignature(presented, await licenseOf(presented, vendorPublicKey, active.texts));
+    return presented;
+  }
+  const token = { ...presented, licenses: [...active.texts] };
+  await checkSignature(token, active.combined).catch((cause: unknown) => {
+    const message =
+      'The borrow token does not match the active licenses, and its own are too large to present. The borrow remains valid. To have its seats counted, return it and borrow again.';
+    throw new LicError('BORROW_SIGNATURE', message, { cause });
+  });
+  return token;
+}
+
+/** A token whose list of licenses is empty. Only a key and a signature follow that list, so its bracket is the last. */
+export function withoutLicenses(token: string): string {
+  const opening = '"licenses":[';
+  const from = token.indexOf(opening);
+  const end = token.lastIndexOf(']');
+  return from < 0 || end < from ? token : token.slice(0, from + opening.length) + token.slice(end);
+}
+
+/** Verifies the token's licenses, except those in `verified`, and combines them. */
+async function licenseOf(token: BorrowToken, keys: VendorKeys, verified: readonly string[] = []): Promise<Signers> {
+  const licenses = [];
+  for (const text of token.licenses)
+    licenses.push(verified.includes(text) ? parseLicense(text) : await verifyLicense(text, keys));
+  return combineLicenses(licenses);
+}
+
+async function checkSignature(token: BorrowToken, { id, servers }: Signers): Promise<void> {
+  if (!servers.some(({ key }) => key === token.server))
+    throw refusal('BORROW_SIGNATURE', `license ${id} does not list the server ${token.server} that signed it`);
+  const { signature, ...signed } = token;
+  const bytes = decodeBase64url(signature);
+  if (bytes === null || !(await schemeFor('Ed25519').verify(token.server, bytesOf(signed), bytes)))
+    throw refusal('BORROW_SIGNATURE', 'it was modified after it was signed');
+}
+
 /** Parses a token without verifying it. Throws `BORROW_INVALID`. */
-const read = (text: string): BorrowToken => {
+const read = (text: string, schema: z.ZodType<BorrowToken> = borrowTokenSchema): BorrowToken => {
   const limits = { ...licenseLimits, textBytesMax: licensesMax * licenseLimits.textBytesMax };
   let value: unknown;
   try {
@@ -125,7 +166,7 @@ const read = (text: string): BorrowToken => {
   } catch (cause) {
     throw refusal('BORROW_INVALID', 'it is not valid JSON', cause);
   }
-  const parsed = borrowTokenSchema.safeParse(value, inWords);
+  const parsed = schema.safeParse(value, inWords);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw refusal('BORROW_INVALID', `at "${issue?.path.join('.') ?? ''}": ${issue?.message ?? 'something else'}`);

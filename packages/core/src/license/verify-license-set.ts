@@ -111,7 +111,7 @@ export function checkSetSize(texts: readonly string[], text = joinLicenses(texts
   if (bytes > bytesMax)
     throw new LicError(
       'LICENSE_SET',
-      `The license files are too large: ${bytes} bytes in total (the limit is ${bytesMax}).`,
+      `The license files are too large: ${bytes} bytes in total (the limit is ${bytesMax}, because all of them must fit one log entry). Ask the vendor for one license that replaces them.`,
     );
 }
 

@@ -153,6 +153,6 @@ function checkSize(license: string): string {
   if (bytes <= bytesMax) return license;
   throw usageError(
     `These licenses total ${bytes} bytes, but a triad accepts at most ${bytesMax}. ` +
-      'Whitespace counts toward the limit. To remove it, run: jq -c . FILE',
+      'All of them must fit one log entry. Whitespace counts toward the limit. To remove it, run: jq -c . FILE',
   );
 }

@@ -303,7 +303,7 @@ it('notes reservations that work together differently than in FlexNet', () => {
 });
 
 it.each([
-  [4000, (at: number) => `EXCLUDE cad USER ${'u'.repeat(100)}${at}`, /has \d+ characters, but at most 400000/],
+  [45_000, (at: number) => `GROUP staff ${'u'.repeat(110)}${at}`, /has \d+ characters, but at most 5000000/],
   [1001, (at: number) => `EXCLUDE cad USER u${at}*`, /1000/],
 ])('says that the converted policy exceeds a limit, with %i lines', (length, lineAt, limit) => {
   const convert = () => importOptions(Array.from({ length }, (_, at) => lineAt(at)).join('\n'));

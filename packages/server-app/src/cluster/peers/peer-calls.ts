@@ -32,8 +32,8 @@ export interface PeerCalls {
 export const callLimits = {
   /** Calls to, and calls from, one peer at once. */
   inFlightMax: 256,
-  /** One request or answer, UTF-8 bytes: a report names each pool of licenses with tens of thousands of features. */
-  messageBytesMax: 8 * 1024 * 1024,
+  /** One request or answer, UTF-8 bytes. The longest have a policy: with its rules, or within a usage record. */
+  messageBytesMax: 15 * 1024 * 1024,
 } as const;
 
 const id = z.int().min(0);

@@ -1,5 +1,5 @@
 import { type GrantView, parseLicense } from '@lic/core';
-import { type Rejection, signBorrowToken, verifyBorrowToken, wordedRefusal } from '@lic/core/internal';
+import { type Rejection, signBorrowToken, verifyPresentedToken, wordedRefusal } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowMessage, ServerMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
@@ -70,10 +70,8 @@ export class BorrowService {
    */
   async present(text: string): Promise<void> {
     const { options, ledger } = this.#parts;
-    const token = await verifyBorrowToken(text, {
-      vendorPublicKey: options.vendorKey,
-      inForce: ledger.licenseTexts(),
-    }).catch((cause: unknown) => {
+    const active = { texts: ledger.licenseTexts(), combined: ledger.license() ?? { id: '', servers: [] } };
+    const token = await verifyPresentedToken(text, options.vendorKey, active).catch((cause: unknown) => {
       throw new LicError('BORROW_REFUSED', errorMessage(cause), { cause, details: { reason: codeOf(cause) } });
     });
     const { borrow, user, host, feature, version, count, sinceMs, untilMs } = token;
@@ -98,7 +96,9 @@ export class BorrowService {
    * this recognises older licenses of this triad, and none of another customer.
    */
   #isOfThisTriad(licenses: readonly string[]): boolean {
-    const own = new Set(this.#parts.ledger.license()?.servers.map(({ key }) => key));
+    const { ledger } = this.#parts;
+    if (ledger.licenseTexts().some((text) => licenses.includes(text))) return true;
+    const own = new Set(ledger.license()?.servers.map(({ key }) => key));
     return licenses.some((text) => parseLicense(text).servers.some(({ key }) => own.has(key)));
   }
 

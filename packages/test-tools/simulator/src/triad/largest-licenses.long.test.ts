@@ -1,7 +1,9 @@
 import { joinLicenses } from '@lic/core';
 import { licenseLimits } from '@lic/core/internal';
 import { commandBytesMax } from '@lic/interfaces';
+import { protocolLimits } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
+import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { more, reload } from './license.test.fixture.ts';
 
@@ -39,7 +41,14 @@ describe('licenses with the maximum number of features', () => {
     const ordinary = features.slice(0, 5000).map((feature) => ({ ...feature, ...terms, borrow }));
     const license = await cluster.signLicense({ id: 'license-2', features: ordinary });
     expect(await reload(cluster, cluster.server(2), license)).toMatchObject({ result: { changed: true } });
-    expect(await cluster.during(cluster.client().checkout('feature-5000'))).toMatchObject({ feature: 'feature-5000' });
+    const client = cluster.client();
+    expect(await cluster.during(client.checkout('feature-5000'))).toMatchObject({ feature: 'feature-5000' });
+    const store = borrowStore();
+    await cluster.during(client.borrow('feature-4999', { store, for: 3_600_000 }));
+    expect(store.text?.length).toBeGreaterThan(protocolLimits.messageBytesMax);
+    await cluster.during(client.presentBorrow(store));
+    await cluster.during(client.returnBorrow(store));
+    expect(store.text).toBeUndefined();
   });
 
   it('are loaded from several files', async () => {

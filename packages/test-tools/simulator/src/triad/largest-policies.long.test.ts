@@ -1,3 +1,4 @@
+import { policyLimits } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
@@ -25,6 +26,18 @@ describe('a policy that is larger than a log entry', () => {
     expect(shown.t === 'adminAnswer' && shown.result['text'] === text).toBe(true);
     const client = cluster.client({ user: userOf(49_999) });
     await expect(cluster.during(client.checkout('compare'))).rejects.toMatchObject({ code: 'EXCLUDED' });
+  });
+
+  it('is shown through a standby at the limits of its text and rules', async () => {
+    const rules = Array.from({ length: policyLimits.rulesMax }, (_, at) => `      - user: user-${at}\n`);
+    const head = `policy: 1\nfeatures:\n  ${'f'.repeat(128)}:\n    exclude:\n${rules.join('')}`;
+    const text = head.padEnd(policyLimits.charsMax, '#');
+    const cluster = await Cluster.start();
+    const standby = cluster.server(2);
+    const link = await cluster.link(standby);
+    expect((await link.admin(standby.adminToken, { verb: 'policyApply', text })).t).toBe('adminAnswer');
+    const shown = await link.admin(standby.adminToken, { verb: 'policyShow' });
+    expect(shown.t === 'adminAnswer' ? shown.result['text'] === text : shown).toBe(true);
   });
 
   it.each(['policyCheck', 'policyApply'] as const)('is refused by %s while an upgrade is held', async (verb) => {

@@ -319,8 +319,9 @@ public final class LicenseClient implements AutoCloseable {
   public void presentBorrow(Path file) {
     Borrowing borrowing = borrowing(file);
     String token = borrowing.tokenToPresent();
+    String sent = Borrowing.presentable(token);
     sources.askLender(
-        () -> Call.present(token, options.controlWaitMs()), borrowing.serverOf(token));
+        () -> Call.present(sent, options.controlWaitMs()), borrowing.serverOf(token));
   }
 
   /**

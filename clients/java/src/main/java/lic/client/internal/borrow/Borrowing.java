@@ -115,20 +115,40 @@ public final class Borrowing {
     }
   }
 
-  /** The stored token. Throws {@code BORROW_UNKNOWN}, or {@code REFUSED} if it is too long. */
+  /** The stored token. Throws {@code BORROW_UNKNOWN}. */
   public String tokenToPresent() {
     if (!(file.load() instanceof StoredBorrow.Usable usable)) {
       throw new LicenseException(
           "BORROW_UNKNOWN", "The file has no borrow to present to the servers.");
     }
-    if (JsonWriter.text(usable.token()).getBytes(StandardCharsets.UTF_8).length
-        > PRESENTED_BYTES_MAX) {
+    return usable.token();
+  }
+
+  /** A token, without its licenses if they don't fit a message. Throws {@code REFUSED}. */
+  public static String presentable(String stored) {
+    String token = fitsMessage(stored) ? stored : withoutLicenses(stored);
+    if (!fitsMessage(token)) {
       throw new LicenseException(
           "REFUSED",
-          "With its licenses the borrow is too long to be presented. It remains valid.",
+          "The borrow is too long to be presented. It remains valid.",
           Map.of("code", "BAD_MESSAGE"));
     }
-    return usable.token();
+    return token;
+  }
+
+  private static boolean fitsMessage(String token) {
+    return JsonWriter.text(token).getBytes(StandardCharsets.UTF_8).length <= PRESENTED_BYTES_MAX;
+  }
+
+  /** Only a key and a signature follow the list of licenses, so its bracket is the last. */
+  private static String withoutLicenses(String token) {
+    String opening = "\"licenses\":[";
+    int from = token.indexOf(opening);
+    int end = token.lastIndexOf(']');
+    if (from < 0 || end < from) {
+      return token;
+    }
+    return token.substring(0, from + opening.length()) + token.substring(end);
   }
 
   /** The server that has signed a token. Null if the token is not valid. */
