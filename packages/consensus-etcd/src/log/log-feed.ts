@@ -16,11 +16,11 @@ import {
 import { type KeyEvent, watch } from '../gateway/watch.ts';
 import { firstIndexIn, type Keys } from '../keys.ts';
 import { decodeBatch } from './batch.ts';
+import { PageSize } from './page-size.ts';
 import { type SnapshotRecord, snapshotRecordIn } from './snapshot.ts';
 
-/** Target size of one read of the log in bytes. The number of batches adapts. */
-const pageBytes = { min: 1024 * 1024, max: 4 * 1024 * 1024 };
-const pageBatches = { first: 64, max: 1024 };
+/** How long a read of several batches is retried. Milliseconds. */
+const pageMsMax = 4_000;
 /** Pause after a failure. Milliseconds. */
 const retryMs = 50;
 
@@ -54,12 +54,12 @@ interface Predecessor {
 /** Follows the log and the election keys: reads the current state, then watches. */
 export class LogFeed {
   readonly #parts: LogFeedParts;
+  readonly #pageSize = new PageSize();
   readonly #stopping = new AbortController();
   /** Ends the current watch. */
   #watching = new AbortController();
   #view: ElectionView = nothingKnown;
   #last: Predecessor | null = null;
-  #pageBatches: number = pageBatches.first;
   #syncing: Promise<number> | undefined;
   /** Everything up to this revision is known. */
   #revision = 0;
@@ -169,13 +169,15 @@ export class LogFeed {
     for (;;) {
       const { next } = this;
       const last = this.#last;
-      const success = [
+      const reads = (limit: number): readonly Operation[] => [
         read(keys.control.from, { end: keys.control.end }),
         read(keys.snapshot),
         read(keys.batch(last?.first ?? 0), { keysOnly: true }),
-        read(keys.batch(next), { end: keys.log.end, limit: this.#pageBatches }),
+        read(keys.batch(next), { end: keys.log.end, limit }),
       ];
-      const { outcome, isRewound } = await this.#readCurrent(success);
+      const { outcome, isRewound } = await this.#pageSize.read((batches) =>
+        this.#readCurrent(reads(batches), batches > 1 ? pageMsMax : Number.POSITIVE_INFINITY),
+      );
       const [, snapshots, before, page] = outcome.reads;
       const found = page?.found ?? [];
       const record = snapshots?.found[0] && snapshotRecordIn(snapshots.found[0].value);
@@ -199,7 +201,7 @@ export class LogFeed {
       if (isRewound) this.#rewind(viewOf(keys, outcome));
       if (isLost) return outcome.revision;
       for (const each of found) this.accept(decodeBatch(firstIndexIn(each.key), each.value), each.created);
-      this.#adaptPage(found);
+      this.#pageSize.adapt(found);
       this.see(viewOf(keys, outcome));
       if (page?.more === true) continue;
       this.#revision = Math.max(this.#revision, outcome.revision);
@@ -209,16 +211,19 @@ export class LogFeed {
   }
 
   /** Also finds out whether the cluster's revision is below one that it had reached before this call. */
-  async #readCurrent(reads: readonly Operation[]): Promise<{ readonly outcome: Outcome; readonly isRewound: boolean }> {
+  async #readCurrent(
+    reads: readonly Operation[],
+    forMs: number,
+  ): Promise<{ readonly outcome: Outcome; readonly isRewound: boolean }> {
     const { gateway, keys } = this.#parts;
     const { signal } = this.#stopping;
     const reached = this.#highest;
-    const first = await transact(gateway, { compare: [], success: reads }, { signal });
+    const first = await transact(gateway, { compare: [], success: reads }, { signal, forMs });
     if (first.revision >= reached) return { outcome: first, isRewound: false };
     // A member of etcd 3.4 may answer a read with an old state after it was paused. A transaction with a write goes
     // through etcd's log, even if the write is in the branch that never runs.
     const failure = [remove(keys.batch(0))];
-    const outcome = await transact(gateway, { compare: [], success: reads, failure }, { signal });
+    const outcome = await transact(gateway, { compare: [], success: reads, failure }, { signal, forMs });
     return { outcome, isRewound: outcome.revision < reached };
   }
 
@@ -257,12 +262,6 @@ export class LogFeed {
     this.#revision = Math.max(this.#revision, events.at(-1)?.modified ?? 0);
     this.#highest = Math.max(this.#highest, this.#revision);
     if (view !== this.#view) this.see(view);
-  }
-
-  #adaptPage(found: readonly KeyValue[]): void {
-    const bytes = found.reduce((sum, { value }) => sum + value.length, 0);
-    if (bytes > pageBytes.max) this.#pageBatches = Math.max(1, Math.floor(this.#pageBatches / 2));
-    else if (bytes < pageBytes.min) this.#pageBatches = Math.min(2 * this.#pageBatches, pageBatches.max);
   }
 
   #refuse(why: string): void {

@@ -5,9 +5,9 @@ import { firstIndexIn, keysOf } from '../keys.ts';
 import { type EtcdOptions, settingsOf } from '../options.ts';
 import { recordIn } from '../triad-record.ts';
 import { decodeBatch } from './batch.ts';
+import { PageSize } from './page-size.ts';
 import { readSnapshot, snapshotRecordIn } from './snapshot.ts';
 
-const pageBatches = 256;
 /** How long etcd may take to answer one request, ms. */
 const answerMs = 3_000;
 
@@ -48,8 +48,11 @@ export async function peekLog(
     if (record !== undefined)
       await reader.onSnapshot(readSnapshot({ gateway, keys, signal }, record, revision), record.index);
 
+    const pageSize = new PageSize();
     for (let next = (record?.index ?? 0) + 1, hasMore = true; hasMore; ) {
-      const [page] = (await get(read(keys.batch(next), { end: keys.log.end, limit: pageBatches, revision }))).reads;
+      const readPage = (limit: number) => get(read(keys.batch(next), { end: keys.log.end, limit, revision }));
+      const [page] = (await pageSize.read(readPage)).reads;
+      pageSize.adapt(page?.found ?? []);
       for (const { key, value } of page?.found ?? [])
         for (const entry of decodeBatch(firstIndexIn(key), value)) {
           await reader.onEntry(entry);
