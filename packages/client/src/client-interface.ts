@@ -151,8 +151,8 @@ export interface Client<Feature extends string = string> extends Listenable<Clie
   /**
    * Presents the borrow in `store` to servers that may have lost it in a recovery, so that they count its seats again.
    *
-   * @throws `BORROW_UNKNOWN` if the store has no borrow. `REFUSED` if the servers don't accept it, or if its licenses
-   * are too long for one message (about 3 000 features). The borrow stays valid then.
+   * @throws `BORROW_UNKNOWN` if the store has no borrow. `REFUSED` if the servers don't accept it. The borrow stays
+   * valid then.
    */
   presentBorrow(store: BorrowStore, options?: AbortOptions): Promise<void>;
   /**
