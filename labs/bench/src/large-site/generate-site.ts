@@ -37,9 +37,11 @@ export async function generateSite(directory: string, size: SiteSize): Promise<G
   const { terms, text, hash } = await writeLicense(directory, size, startMs);
   const policy = sitePolicy(size);
   await writeInputFiles(directory, { size, terms, policy });
+  const keyPath = join(directory, serverNames[0], 'identity.key');
   const primary = {
+    path: keyPath,
     publicKey: terms.servers[0]!.key,
-    privateKeyPem: await readFile(join(directory, serverNames[0], 'identity.key'), 'utf8'),
+    privateKeyPem: await readFile(keyPath, 'utf8'),
   };
 
   const triad = new SimulatedTriad(startMs);

@@ -63,7 +63,8 @@ function request(method: 'GET' | 'POST', target: string, job: JobSize, options: 
       const fields = (await options.fields?.(site)) ?? {};
       const url = new URL(path, site.origin);
       if (method === 'GET') for (const [name, value] of Object.entries(fields)) url.searchParams.set(name, value);
-      const headers = options.isPublic === true ? {} : { authorization: `Bearer ${site.generated.token}` };
+      const headers: Record<string, string> =
+        options.isPublic === true ? {} : { authorization: `Bearer ${site.generated.token}` };
       const init = { method, headers, ...(method === 'POST' && { body: JSON.stringify(fields) }) };
       return (signal) => send(url, { ...init, signal }, options);
     },

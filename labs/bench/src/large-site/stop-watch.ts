@@ -10,9 +10,11 @@ const file = process.env.LIC_BENCH_STOPS;
 // The server's child processes inherit its environment.
 delete process.env.LIC_BENCH_STOPS;
 
+const node: NodeJS.Process & { threadCpuUsage?(): NodeJS.CpuUsage } = process;
+
 /** Older versions of Node can't tell the main thread from those of the garbage collector and the thread pool. */
 function usedMs(): number {
-  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage();
+  const { user, system } = node.threadCpuUsage?.() ?? node.cpuUsage();
   return (user + system) / 1_000;
 }
 

@@ -15,7 +15,7 @@ function nextFreeIteration(runtime: Runtime): Promise<void> {
 
 /** Runs the work of a query in time slices. The hook `nextQuerySlice` decides when each slice begins. */
 export async function inQuerySlices<Result>(
-  { runtime, adminHooks }: { readonly runtime: Runtime; readonly adminHooks: AdminHooks },
+  { runtime, adminHooks }: { readonly runtime: Runtime; readonly adminHooks: Pick<AdminHooks, 'nextQuerySlice'> },
   work: Iterator<void, Result>,
   sliceMsMax?: number,
 ): Promise<Result> {

@@ -405,7 +405,7 @@ describe('bounds', () => {
       book.learn([{ rank: 1, name: `s${at}`, key: `key-${at}`, addresses: [`tcp://s${at}:1`, `mem://s${at}:1`] }]);
     }
     const known: string[] = [];
-    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity, isCallWaiting: false };
+    const others = { fromMs: 0, redialMs: 0, redialMsMax: Infinity, isCallWaiting: false, isParallel: false };
     for (let next = book.due(0, others); next !== undefined; next = book.due(0, others)) {
       known.push(next.address);
       next.link = known.length;

@@ -23,11 +23,13 @@ async function elect(lagMs: number) {
   const cluster = await Cluster.start({
     latency: { minMs: 1, maxMs: 1 },
     failback: 'sticky',
-    wrapConsensus: (create) => (context) => {
-      const engine = create(context);
-      engines.set(context.self.id, engine);
-      return engine;
-    },
+    wrapConsensus:
+      (create) =>
+      <Result>(context: Parameters<typeof create>[0]) => {
+        const engine = create<Result>(context);
+        engines.set(context.self.id, engine);
+        return engine;
+      },
   });
   const winner = cluster.server(2);
   const holder = await cluster.session(cluster.server(1));
