@@ -29,13 +29,15 @@ describe('a policy that is larger than a log entry', () => {
   });
 
   it('is shown through a standby at the limits of its text and rules', async () => {
-    const rules = Array.from({ length: policyLimits.rulesMax }, (_, at) => `      - user: user-${at}\n`);
-    const head = `policy: 1\nfeatures:\n  ${'f'.repeat(128)}:\n    exclude:\n${rules.join('')}`;
+    const name = 'f'.repeat(64);
+    const rules = Array.from({ length: policyLimits.rulesMax }, (_, at) => `      - user: ${name}-${userOf(at)}\n`);
+    const head = `policy: 1\nfeatures:\n  ${name}:\n    exclude:\n${rules.join('')}`;
     const text = head.padEnd(policyLimits.charsMax, '#');
-    const cluster = await Cluster.start();
+    const cluster = await Cluster.start({ features: [{ name, version: '1.0', count: 1 }] });
     const standby = cluster.server(2);
     const link = await cluster.link(standby);
-    expect((await link.admin(standby.adminToken, { verb: 'policyApply', text })).t).toBe('adminAnswer');
+    const applied = await link.admin(standby.adminToken, { verb: 'policyApply', text });
+    expect(applied.t === 'adminAnswer' ? applied.result['rules'] : applied).toBe(policyLimits.rulesMax);
     const shown = await link.admin(standby.adminToken, { verb: 'policyShow' });
     expect(shown.t === 'adminAnswer' ? shown.result['text'] === text : shown).toBe(true);
   });
