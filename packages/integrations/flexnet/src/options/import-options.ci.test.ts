@@ -307,9 +307,15 @@ it.each([
   [1001, (at: number) => `EXCLUDE cad USER u${at}*`, /1000/],
 ])('says that the converted policy exceeds a limit, with %i lines', (length, lineAt, limit) => {
   const convert = () => importOptions(Array.from({ length }, (_, at) => lineAt(at)).join('\n'));
-  expect(convert).toThrow(/^The policy converted from this options file /);
-  expect(convert).toThrow(limit);
-  expect(convert).not.toThrow(/line \d|the file has/);
+  let message = '';
+  try {
+    convert();
+  } catch (error) {
+    message = String(error instanceof Error && error.message);
+  }
+  expect(message).toMatch(/^The policy converted from this options file /);
+  expect(message).toMatch(limit);
+  expect(message).not.toMatch(/line \d|the file has/);
 });
 
 it('says which limit applies in place of one that a policy refuses', () => {
