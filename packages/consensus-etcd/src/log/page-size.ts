@@ -5,7 +5,7 @@ import type { KeyValue } from '../gateway/transaction.ts';
 const pageBytes = { min: 1024 * 1024, max: 4 * 1024 * 1024 };
 const pageBatches = { first: 64, max: 1024 };
 
-/** The number of batches in one read of the log. It adapts, because etcd can limit a read only by its number of keys. */
+/** The number of batches in one read of the log. It adapts, because etcd limits a read only by its number of keys. */
 export class PageSize {
   #batches: number = pageBatches.first;
 

@@ -101,7 +101,7 @@ export const verifyBorrowToken = async (
   return token;
 };
 
-/** The licenses of a triad. They were verified when they were loaded, and their vendor key may have been retired since. */
+/** A triad's licenses. They were verified when they were loaded, and their vendor key may have been retired since. */
 interface ActiveLicenses {
   readonly texts: readonly string[];
   readonly combined: Signers;
