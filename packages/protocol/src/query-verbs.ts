@@ -206,10 +206,10 @@ export const querySchema = z.discriminatedUnion('verb', [
       verb: z.literal('usageSummary'),
       ...selection,
       detail: z
-        .enum(['all', 'used'])
+        .enum(['all', 'paged', 'used'])
         .optional()
         .describe(
-          '`all` adds the periods of all features, the users of denials and units, and incidents; `used` omits idle periods',
+          '`all` adds the periods of all features, the users of denials and units, and incidents, and is refused if that exceeds a page; `paged` gives the same in pages; `used` is like `paged`, without idle periods',
         ),
       check: z.literal('chain').optional().describe('`chain` checks the hashes of the whole record, but no signatures'),
       fewer: z.int().min(1).optional().describe('estimates who would have waited with this many fewer seats'),

@@ -115,7 +115,7 @@ export const estimateSchema = z.object({
 /** The fields in which a summary or a table says what it does not list. */
 export const omissions = {
   folded: z
-    .array(z.enum(['users', 'projects', 'hosts']))
+    .array(z.enum(['users', 'projects', 'hosts', 'features']))
     .optional()
     .describe(
       'the kinds of names that exceed their limit. Further ones count as one, named `(others)`, so hours, units and costs add up, but counts of names are lower bounds',

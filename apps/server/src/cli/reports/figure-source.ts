@@ -93,8 +93,8 @@ export async function wholeSummary(
       pages.push(await page({ ...query, after }));
     return joinPages(pages);
   } catch (error) {
-    // Servers of 1.1.0 can't omit idle periods.
-    if (isLicError(error, 'BAD_MESSAGE') && query.detail === 'used')
+    // Servers of 1.1.0 know only this level of detail.
+    if (isLicError(error, 'BAD_MESSAGE') && (query.detail ?? 'all') !== 'all')
       return wholeSummary({ ...query, detail: 'all' }, page);
     if (isLicError(error, 'USAGE_RECORD_UNREADABLE')) return undefined;
     throw error;

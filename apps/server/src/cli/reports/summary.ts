@@ -81,8 +81,8 @@ function selectionOf(options: ReportOptions): Selection {
 }
 
 /** The text lists no idle periods, and most tables list no periods at all. */
-const detailOf = ({ json, csv }: ReportOptions): 'all' | 'used' =>
-  json === true || csv === 'periods' ? 'all' : 'used';
+const detailOf = ({ json, csv }: ReportOptions): 'paged' | 'used' =>
+  json === true || csv === 'periods' ? 'paged' : 'used';
 
 /** A period without records, whose summary costs nothing. */
 const afterAllRecords = { from: '9999-01-01' };

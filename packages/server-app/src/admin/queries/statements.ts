@@ -1,10 +1,12 @@
 import type { Statement } from '@lic/core';
 import { encodeBase64url, monthSpan, statementSignedBytes } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { inSlices } from '@lic/overload';
 import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { filterInSteps } from './search.ts';
 
 /** How long the leader may take to confirm its newest record, and this server to apply it, ms. */
 const confirmMs = 3_000;
@@ -32,13 +34,14 @@ export class Statements {
 
   /** Throws `NO_QUORUM`, `NOT_READY`, `STATEMENT_UNAVAILABLE`, and the errors of the reader. */
   async of(month: string): Promise<Statement> {
-    const { ledger, license, options, peers } = this.#parts;
+    const { runtime, ledger, license, options, peers } = this.#parts;
     const nowMs = await this.#catchUp();
+    // Before the newest record is chosen, so that it covers each grant that is made meanwhile.
+    const held = await inSlices(runtime, filterInSteps(ledger.walkPools(), ({ inUse, metered }) => inUse > 0 && !metered));
     const { instance } = peers;
     const { records: record, hash } = ledger.usage();
     const { licenseHash, timeSteps } = ledger.summary();
     const licenseTexts = ledger.licenseTexts();
-    const held = ledger.pools().filter(({ inUse, metered }) => inUse > 0 && !metered);
     const reader = await this.#reader();
     if (reader.statement === undefined || instance === null || licenseHash === null)
       throw new LicError('STATEMENT_UNAVAILABLE', 'This server cannot generate usage statements.');

@@ -1,3 +1,4 @@
+import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 import { isAbout, type TimeSpan } from '../records/selection.ts';
@@ -19,6 +20,9 @@ import { Zone } from './zone.ts';
 
 /** A summary with more periods of all its features leaves out the idle ones, so that its size follows the use. */
 export const periodRowsMax = 500_000;
+
+/** A summary with more periods in which a feature was used is refused. They take a few hundred bytes of memory each. */
+export const usedPeriodsMax = 1_500_000;
 
 /** The percentage of requests that should get a seat at once. */
 const defaultTarget = 99;
@@ -85,17 +89,28 @@ function addPeriods(
   const isOpen = recorded !== undefined && recorded.toMs < span.toMs;
   const calendar = new Calendar(recorded ?? { fromMs: 0, toMs: 0 }, { zone: new Zone(zone), per, isOpen });
   const which = detail === 'used' || listed.size * calendar.periods > periodRowsMax ? 'used' : 'all';
+  let periods = 0;
   for (const [{ totals }, use] of listed) {
     use.periods = calendar.periodsOf(totals, which);
+    periods += use.periods.length;
+    if (periods > usedPeriodsMax) throw tooManyPeriods(per);
     if (feature !== undefined) use.heat = calendar.heatOf(totals);
   }
-  for (const [{ members }, { periods = [] }] of listed) {
+  for (const [{ members }, pool] of listed) {
     if (members.length === 0) continue;
-    const fullMsIn = new Map(periods.map(({ period, fullMs }) => [period, fullMs]));
+    const fullMsIn = new Map(pool.periods?.map(({ period, fullMs }) => [period, fullMs]));
     for (const member of members)
       for (const one of listed.get(member)?.periods ?? []) one.fullMs = fullMsIn.get(one.period) ?? 0;
   }
   return which === 'used' ? { omitsIdlePeriods: true } : {};
+}
+
+function tooManyPeriods(per: string): LicError {
+  const limit = usedPeriodsMax.toLocaleString('en-US');
+  return new LicError(
+    'BAD_MESSAGE',
+    `The report would have over ${limit} rows, one for each feature and ${per} with use. Report per month or year, or select a shorter period or fewer features.`,
+  );
 }
 
 function addDates(listed: ReadonlyMap<Row, FeatureUse>, { recorded, state }: Tally): void {

@@ -60,18 +60,18 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
   const reader: DirectoryReader = {
     async summary(query) {
       if (query.isWhole !== true) return pages.page(query);
-      const { nowMs, fewer, user } = query;
+      const { nowMs, fewer, user, feature, features } = query;
       const cache = await open(query);
       const span = spanOf(query);
-      const counted = await tally(cache, { span, nowMs, user, people: true, series: needsSeries(query) });
+      const counted = await tally(cache, { span, nowMs, user, feature, features, people: true, series: needsSeries(query) });
       const isUpToDate = counted.recorded !== undefined && counted.recorded.toMs < span.toMs;
       const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(cache, query);
       const figures = figuresOf(counted, span, query, terms);
       if (query.check === 'chain') figures.isChainBroken = await isChainBroken(cache);
       if (fewer !== undefined) {
         const pools = new FewerSeatsByPool(span, fewer);
-        const features = figures.pools.map(({ feature }) => feature);
-        await replay(cache, { span, features }, (record) => pools.take(record));
+        const listed = figures.pools.map((pool) => pool.feature);
+        await replay(cache, { span, features: listed }, (record) => pools.take(record));
         pools.addTo(figures, terms.userKey);
       }
       const past = pricedPast(counted.totals, terms, query);

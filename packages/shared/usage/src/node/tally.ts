@@ -1,7 +1,7 @@
 import type { TimeSpan } from '../records/selection.ts';
 import { Timeline } from '../time/timeline.ts';
 import type { EventListener } from '../tracking/books.ts';
-import { Names } from '../tracking/names.ts';
+import { Names, type WantedNames } from '../tracking/names.ts';
 import { rowKey } from '../tracking/terms.ts';
 import { Totals } from '../tracking/totals.ts';
 import { quarterMs, type Tally, Tracker } from '../tracking/tracker.ts';
@@ -9,11 +9,9 @@ import type { TrackerState } from '../tracking/tracker-state.ts';
 import { type Parts, type Summary, track } from './summary.ts';
 import { monthOf, type SummaryCache } from './summary-cache.ts';
 
-export interface TallyOptions extends Parts {
+export interface TallyOptions extends Parts, WantedNames {
   readonly span: TimeSpan;
   readonly nowMs: number;
-  /** Only this user's figures are wanted. */
-  readonly user?: string | undefined;
   /** Summaries have quarter hours. For any other resolution the records are read. */
   readonly bucketMs?: number;
   readonly onEvent?: EventListener;
@@ -27,7 +25,7 @@ export interface TallyOptions extends Parts {
  */
 export async function tally(cache: SummaryCache, options: TallyOptions): Promise<Tally> {
   const { span, nowMs, bucketMs = quarterMs, onEvent, onSummary } = options;
-  const totals = new Totals(span.fromMs, new Names({ user: options.user }));
+  const totals = new Totals(span.fromMs, new Names(options));
   const isWithoutPeople = !options.people && onEvent === undefined;
   let firstMs: number | undefined;
   let run = { month: '', summaries: [] as Summary[] };

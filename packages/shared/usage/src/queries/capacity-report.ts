@@ -38,7 +38,7 @@ export class CapacityReport {
     this.span = spanOf(query);
     this.#tracker = new Tracker({
       span: this.span,
-      totals: new Totals(this.span.fromMs, new Names({ user: query.user })),
+      totals: new Totals(this.span.fromMs, new Names(query)),
     });
     if (query.fewer !== undefined) this.#fewer = new FewerSeatsByPool(this.span, query.fewer);
   }

@@ -3,7 +3,7 @@ import { innerRowsMax, joinPages } from '@lic/protocol/internal/api';
 import { expect, it, vi } from 'vitest';
 import { msAt, Story } from '../testing/records.ts';
 import { CapacityReport } from './capacity-report.ts';
-import { SummaryPages, summaryCharsMax } from './summary-pages.ts';
+import { SummaryPages, summaryCharsMax, summaryRowsMax } from './summary-pages.ts';
 
 const nowMs = msAt(48);
 const names = (length: number): string[] => Array.from({ length }, (_, at) => `name${at}`);
@@ -61,4 +61,14 @@ it('continues only the chosen lists, and computes the summary once for several c
   expect(lengthsOf(await withWhole('users'))).toEqual([first.features.length, 5_000]);
   expect(lengthsOf(await withWhole('longHolds'))).toEqual(lengthsOf(first));
   expect(compute).toHaveBeenCalledOnce();
+});
+
+it('refuses all details that exceed a page, unless the caller follows pages', { tags: 'slow' }, async () => {
+  const whole = largeSummary();
+  const reader = new SummaryPages(async () => whole);
+  await expect(reader.page({ nowMs, detail: 'all' })).rejects.toMatchObject({ code: 'BAD_MESSAGE' });
+  expect((await reader.page({ nowMs, detail: 'paged' })).next).toBeDefined();
+
+  const manyUsers = new SummaryPages(async () => ({ ...whole, features: [], denials: [], costs: undefined }));
+  expect((await manyUsers.page({ nowMs, detail: 'all' })).users).toHaveLength(summaryRowsMax);
 });

@@ -1,4 +1,5 @@
 import { sha256Hex } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import type { Usage } from '@lic/protocol/api';
 import { type Pieces, summaryLists } from '@lic/protocol/internal/api';
 import { KeptResults, type PagedResult, pagedIdOf } from './kept-results.ts';
@@ -29,6 +30,11 @@ export class PagedSummary {
   /** The same summary with the same first page, whose further pages have only these lists. */
   choosing(names: readonly string[] | undefined): PagedSummary {
     return names?.join() === this.#chosen?.join() ? this : new PagedSummary(this.#usage, names);
+  }
+
+  /** Whether its size ends the first page before each list has its {@link summaryRowsMax} rows. */
+  get isFirstPageShort(): boolean {
+    return this.has(1) && this.#lists.some(({ all }, at) => this.#starts[1]![at]! < Math.min(all.length, summaryRowsMax));
   }
 
   /** Counts from 0. */
@@ -92,10 +98,19 @@ export class SummaryPages {
     this.#whole = whole;
   }
 
-  /** Rejects with `USAGE_RECORD_UNREADABLE` if the page can't belong to the same summary as the first one. */
+  /**
+   * Rejects with `USAGE_RECORD_UNREADABLE` if the page can't belong to the same summary as the first one, and with
+   * `BAD_MESSAGE` if `detail: 'all'` exceeds a page.
+   */
   async page({ after, lists, ...query }: SummaryQuery): Promise<Usage> {
     const { result, position } = await this.#kept.find(after, async (end) => {
       const pages = new PagedSummary(await this.#whole({ ...query, ...end }));
+      // Such a caller may know nothing of pages, and would take a few features for all.
+      if (query.detail === 'all' && pages.isFirstPageShort)
+        throw new LicError(
+          'BAD_MESSAGE',
+          'The summary is too large for one response. Upgrade `lic`, or add --verify. In a program, request `detail=paged`, and follow `next`.',
+        );
       // The first page has the totals, and the length of each list. Hashing all pages would slow down its answer.
       const first = pages.page(0);
       return { pages, id: pagedIdOf(first.to, first.cut ? sha256Hex(JSON.stringify(first)) : '') };

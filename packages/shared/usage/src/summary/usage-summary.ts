@@ -7,6 +7,7 @@ import { entryOf, poolKey } from '../records/seat-records.ts';
 import type { RecordSelection } from '../records/selection.ts';
 import { HeldBack } from '../time/held-back.ts';
 import type { Incidents } from '../tracking/incidents.ts';
+import { Names } from '../tracking/names.ts';
 import { Totals, type Wait } from '../tracking/totals.ts';
 import { Tracker } from '../tracking/tracker.ts';
 
@@ -97,7 +98,8 @@ export class UsageReport {
 
   constructor(options: SummaryOptions) {
     this.#options = options;
-    this.#tracker = new Tracker({ span: options.span, totals: new Totals(options.span.fromMs) });
+    const { span, features } = options;
+    this.#tracker = new Tracker({ span, totals: new Totals(span.fromMs, new Names({ features: features && [...features] })) });
   }
 
   /** Adds the next record. Records before the selected period count too, since their seats may be held in it. */

@@ -28,6 +28,9 @@ export class Gauges {
   /** By feature and then by version, as records spell it. This is the lookup for every record. */
   readonly #pools = new Map<string, Map<string, Gauge>>();
   readonly #byFeature = new Map<string, Gauge[]>();
+  /** Those of features that were never licensed. */
+  readonly #unlicensed = new Set<Gauge>();
+  #made = 0;
   /** `stepMs`: when the count changes next. */
   #timelines = new Map<Gauge, { readonly timeline: SeatTimeline; stepMs: number }>();
   #stretch: Stretch | undefined;
@@ -92,6 +95,22 @@ export class Gauges {
       if (gauge.shortages.length > 0) gauge.shortages = new Shortages();
       gauge.unmet.tidy(atMs);
     }
+    this.#forgetUnlicensed();
+  }
+
+  /** Clients can make up any number of names. An idle gauge of one has no state, and its figures stay in the totals. */
+  #forgetUnlicensed(): void {
+    const idle = new Set([...this.#unlicensed].filter(({ isBusy }) => !isBusy));
+    for (const gauge of idle) {
+      const { feature, version } = gauge.id;
+      gauge.close();
+      this.#unlicensed.delete(gauge);
+      this.#byKey.delete(gauge.key);
+      const versions = this.#pools.get(feature);
+      versions?.delete(version);
+      if (versions?.size === 0) this.#pools.delete(feature);
+    }
+    this.#stretch &&= { ...this.#stretch, opened: this.#stretch.opened.filter((gauge) => !idle.has(gauge)) };
   }
 
   /** Puts other licenses in force. A row that they lack has no seats, unless its next record says otherwise. */
@@ -181,11 +200,12 @@ export class Gauges {
     if (known !== undefined) return known;
     const gauge = new Gauge(id, terms, {
       pool: id.pool && this.pool(id.pool, atMs),
-      rank: this.#byKey.size,
+      rank: this.#made++,
       stretch: () => this.#stretch,
     });
     this.#byKey.set(gauge.key, gauge);
     if (isVersion(id.version)) entryOf(this.#byFeature, id.feature, () => []).push(gauge);
+    if (id.version === '') this.#unlicensed.add(gauge);
     gauge.open(atMs);
     return gauge;
   }

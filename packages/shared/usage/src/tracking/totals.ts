@@ -4,7 +4,7 @@ import { type LostTime, noLostTime } from './lost-time.ts';
 import { Names, othersName } from './names.ts';
 import { Needs } from './needs.ts';
 import type { LongHold } from './shortages.ts';
-import type { RowId } from './terms.ts';
+import { type RowId, rowKey } from './terms.ts';
 
 /** The number of waits that are kept for each row, and that a report lists. */
 export const waitsShown = 10;
@@ -31,7 +31,7 @@ export interface Person {
 
 /** What a person did with a feature. Grants and waits count when they end, so each counts once. */
 export interface Use {
-  /** It is that of all users beyond the limits, whose hosts are not told apart. */
+  /** Its user has the name of all users beyond the limits, whose hosts are not told apart. */
   readonly isOthers: boolean;
   /** The share of the pool's seats or tokens, times its duration. */
   seatMs: number;
@@ -164,7 +164,7 @@ const unused = ({ user }: Person): Use => ({
 
 function addHost(use: Use, host: string): void {
   use.host ??= host;
-  if (use.host === host || use.isOthers) return;
+  if (use.host === host) return;
   use.otherHosts ??= new Set();
   use.otherHosts.add(host);
 }
@@ -192,6 +192,8 @@ export function addUse(sum: Use, use: Use): void {
   for (const host of hostsOf(use)) addHost(sum, host);
   for (const [code, times] of use.denials ?? []) addDenials(sum, code, times);
 }
+
+const otherFeatures: RowId = { feature: othersName, version: '' };
 
 const keyOf = ({ user, project, groups }: Person): string =>
   `${user.length} ${project.length} ${user}${project}${groups.join('\n')}`;
@@ -245,7 +247,10 @@ export class Totals {
     this.names = names;
   }
 
+  /** Features that were never licensed have no version. Those beyond their limit share a row. */
   row(key: string, id: RowId): RowTotals {
+    const isFolded = id.version === '' && this.names.unlicensedFeature(id.feature) !== id.feature;
+    if (isFolded) return this.row(rowKey(otherFeatures), otherFeatures);
     return entryOf(this.rows, key, () => new RowTotals(key, id, this.#admitUse));
   }
 
@@ -261,10 +266,11 @@ export class Totals {
   }
 
   addHost(use: Use, host: string): void {
+    if (use.isOthers && use.host !== undefined && this.names.hasOtherUsers) return;
     const { useHostsMax, hostsMax } = this.names.limits;
     const before = use.otherHosts?.size ?? 0;
     if (use.host === undefined || (before + 1 < useHostsMax && this.#otherHosts < hostsMax)) addHost(use, host);
-    else if (!use.isOthers && use.host !== host && use.otherHosts?.has(host) !== true) this.names.noteFolded('hosts');
+    else if (use.host !== host && use.otherHosts?.has(host) !== true) this.names.noteFolded('hosts');
     this.#otherHosts += (use.otherHosts?.size ?? 0) - before;
   }
 
