@@ -31,7 +31,7 @@ export interface PriceList {
 type Priced = Pick<Price, 'feature' | 'version'>;
 
 /** The price of a feature's version, or else that of the feature. */
-export function priceOf({ features }: PriceList, pool: Required<Priced>): Price | undefined {
+export function priceOf({ features }: Pick<PriceList, 'features'>, pool: Required<Priced>): Price | undefined {
   const prices = features.filter((price) => isPriceOf(price, pool));
   return prices.find(({ version }) => version !== undefined) ?? prices[0];
 }

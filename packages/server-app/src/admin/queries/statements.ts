@@ -37,7 +37,10 @@ export class Statements {
     const { runtime, ledger, license, options, peers } = this.#parts;
     const nowMs = await this.#catchUp();
     // Before the newest record is chosen, so that it covers each grant that is made meanwhile.
-    const held = await inSlices(runtime, filterInSteps(ledger.walkPools(), ({ inUse, metered }) => inUse > 0 && !metered));
+    const held = await inSlices(
+      runtime,
+      filterInSteps(ledger.walkPools(), ({ inUse, metered }) => inUse > 0 && !metered),
+    );
     const { instance } = peers;
     const { records: record, hash } = ledger.usage();
     const { licenseHash, timeSteps } = ledger.summary();

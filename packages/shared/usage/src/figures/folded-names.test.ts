@@ -109,5 +109,6 @@ it('forgets the gauge of an unlicensed feature, unless somebody waits for it', (
   gauges.wanted('typo', undefined, span.fromMs);
   gauges.wanted('awaited', undefined, span.fromMs).queued++;
   gauges.tidy(span.fromMs);
-  for (const left of [gauges.all, gauges.close(span.toMs)]) expect(left.map(({ id }) => id.feature)).toEqual(['awaited']);
+  for (const left of [gauges.all, gauges.close(span.toMs)])
+    expect(left.map(({ id }) => id.feature)).toEqual(['awaited']);
 });

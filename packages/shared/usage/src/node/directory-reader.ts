@@ -63,7 +63,15 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
       const { nowMs, fewer, user, feature, features } = query;
       const cache = await open(query);
       const span = spanOf(query);
-      const counted = await tally(cache, { span, nowMs, user, feature, features, people: true, series: needsSeries(query) });
+      const counted = await tally(cache, {
+        span,
+        nowMs,
+        user,
+        feature,
+        features,
+        people: true,
+        series: needsSeries(query),
+      });
       const isUpToDate = counted.recorded !== undefined && counted.recorded.toMs < span.toMs;
       const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(cache, query);
       const figures = figuresOf(counted, span, query, terms);

@@ -8,9 +8,10 @@ import type { UsageLines } from '@lic/core';
 import { readUsageFileName } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
 
-const chunkBytes = 1_048_576;
+/** Each read allocates this much, however small its file is. Larger buffers cause frequent full garbage collections. */
+const chunkBytes = 65_536;
 /** A limit above the longest record, which holds the maximum number of licenses. A longer line is not a record. */
-export const lineBytesMax = 16 * chunkBytes;
+export const lineBytesMax = 16 * 1_048_576;
 /** The usage record within a server's data directory. */
 const usageFolder = 'usage';
 const gzipSuffix = '.gz';

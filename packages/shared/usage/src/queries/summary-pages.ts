@@ -34,7 +34,9 @@ export class PagedSummary {
 
   /** Whether its size ends the first page before each list has its {@link summaryRowsMax} rows. */
   get isFirstPageShort(): boolean {
-    return this.has(1) && this.#lists.some(({ all }, at) => this.#starts[1]![at]! < Math.min(all.length, summaryRowsMax));
+    return (
+      this.has(1) && this.#lists.some(({ all }, at) => this.#starts[1]![at]! < Math.min(all.length, summaryRowsMax))
+    );
   }
 
   /** Counts from 0. */

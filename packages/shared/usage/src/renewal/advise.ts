@@ -1,9 +1,9 @@
-import type { PriceList } from '@lic/core';
+import type { Price, PriceList } from '@lic/core';
 import type { Advice, FeatureUse, Usage } from '@lic/protocol/api';
 import { lastDayBefore } from '../figures/expiries.ts';
 import { entryOf } from '../records/seat-records.ts';
 import { withPrices } from '../tracking/price-history.ts';
-import { centsPerMonth, costsOf, pricedCount, priceFor } from './costs.ts';
+import { centsPerMonth, costsOf, pricedCount, priceLookup } from './costs.ts';
 import { licensedSpans } from './licensed-spans.ts';
 import type { PricedPast } from './priced-past.ts';
 import { type Evidence, isUnused, type Recommendation, recommend } from './recommend.ts';
@@ -26,12 +26,13 @@ export function advise(usage: Usage, pricing?: PricedPast | PriceList): Usage {
   const costs = past && costsOf(usage, past);
   // All amounts of a summary are in the currency of its costs.
   const prices = past?.prices?.currency === costs?.currency ? past?.prices : undefined;
+  const priceFor = priceLookup(prices);
   const evidenceOf = evidenceIn(usage);
   const features = usage.features
     .map((use): Advised => {
       const evidence = evidenceOf(use);
       const recommendation = recommend(use, evidence);
-      const priced = { ...recommendation, ...priceOfChange(use, recommendation, prices) };
+      const priced = { ...recommendation, ...priceOfChange(use, recommendation, priceFor(use)) };
       const dated = decisionOf(use, recommendation, Date.parse(usage.to ?? '') || 0);
       return { ...use, advice: { ...priced, ...dated, evidenceDays: evidence.days, ...gainOf(use, priced, evidence) } };
     })
@@ -67,8 +68,7 @@ function evidenceIn({ features, denials, to }: Usage): (use: FeatureUse) => Evid
   };
 }
 
-function priceOfChange(use: FeatureUse, { recommended }: Recommendation, prices: PriceList | undefined) {
-  const price = priceFor(prices, use);
+function priceOfChange(use: FeatureUse, { recommended }: Recommendation, price: Price | undefined) {
   if (price === undefined || price.per === 'unit' || recommended === null) return {};
   const due = (count: number | null) => (count === 0 ? 0 : pricedCount(use, count));
   const centsPerYear = Math.round(12 * centsPerMonth(price) * (due(recommended) - due(use.licensed)));
@@ -109,8 +109,8 @@ function gainOf(
 }
 
 /** What to cancel, what to buy, what else needs a look, what to reduce, and the rest. */
-function bandOf({ advice, ...use }: Advised): number {
-  const { action, reason } = advice;
+function bandOf(use: Advised): number {
+  const { action, reason } = use.advice;
   if (action === 'cancel') return 0;
   if (action === 'buy' || reason === 'NAMED_SHORT') return 1;
   if (use.peopleShort > 0 || (isUnused(use) && use.licensed !== 0)) return 2;

@@ -11,10 +11,14 @@ import { type PricedSpan, PriceTimeline } from './price-timeline.ts';
 import type { DatedUnits, PricedPast } from './priced-past.ts';
 import { isUnused } from './recommend.ts';
 
-/** The price of a feature, if it is one that applies to its kind. */
-export function priceFor(prices: PriceList | undefined, use: FeatureUse): Price | undefined {
-  const price = prices === undefined || use.kind === 'covered' ? undefined : priceOf(prices, use);
-  return price?.per === 'unit' && use.kind !== 'metered' ? undefined : price;
+/** Returns a function that finds the price of a feature, if it is one that applies to its kind. */
+export function priceLookup(prices: PriceList | undefined): (use: FeatureUse) => Price | undefined {
+  const byFeature = new Map<string, Price[]>();
+  for (const price of prices?.features ?? []) entryOf(byFeature, price.feature, () => []).push(price);
+  return (use) => {
+    const price = use.kind === 'covered' ? undefined : priceOf({ features: byFeature.get(use.feature) ?? [] }, use);
+    return price?.per === 'unit' && use.kind !== 'metered' ? undefined : price;
+  };
 }
 
 /** How many times the price of a month or year is due for a licensed count. */

@@ -56,7 +56,8 @@ export interface Recommendation extends Pick<Advice, 'action' | 'recommended' | 
 type Finding = readonly [reason: Recommendation['reason'], count: number | null, text: string, range?: Advice['range']];
 type Counted = FeatureUse & { readonly licensed: number };
 
-export const isUnused = ({ peak, grants, units }: FeatureUse): boolean => peak + grants + (units?.used ?? 0) === 0;
+export const isUnused = ({ peak, grants, units }: Pick<FeatureUse, 'peak' | 'grants' | 'units'>): boolean =>
+  peak + grants + (units?.used ?? 0) === 0;
 
 /** Recommends a count for the renewal of one feature and version. */
 export function recommend(use: FeatureUse, evidence: Evidence): Recommendation {

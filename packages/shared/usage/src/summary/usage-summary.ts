@@ -99,7 +99,10 @@ export class UsageReport {
   constructor(options: SummaryOptions) {
     this.#options = options;
     const { span, features } = options;
-    this.#tracker = new Tracker({ span, totals: new Totals(span.fromMs, new Names({ features: features && [...features] })) });
+    this.#tracker = new Tracker({
+      span,
+      totals: new Totals(span.fromMs, new Names({ features: features && [...features] })),
+    });
   }
 
   /** Adds the next record. Records before the selected period count too, since their seats may be held in it. */
