@@ -1,7 +1,7 @@
 import { dayMs, pluralForm } from '@lic/interfaces/internal';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Sizing } from '@lic/protocol/internal/api';
-import { countText, hoursText, peopleText, percentText, unitOf } from './wording.ts';
+import { countText, hoursText, numberText, peopleText, percentText, unitOf } from './wording.ts';
 
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */
 export const adviceReasons = {
@@ -178,7 +178,7 @@ function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted,
       ? `${now} Only ${present.short} would have waited or been denied, which may be due to chance.`
       : now;
   const parts = partsText(unitOf(kind), sizing);
-  const rest = `which leaves ${proposed.seats.toLocaleString('en-US')} to license`;
+  const rest = `which leaves ${numberText(proposed.seats)} to license`;
   const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them, ${rest}.` : '';
   if (sizing.range !== undefined) return `${now} ${parts}${less}`;
   const who = proposed.people === 0 ? 'no one' : peopleText(proposed.people);
@@ -203,7 +203,7 @@ function rangeText({ kind, peak, waited, denied, overdraft }: Counted, { range }
   const count = overdraft ? 'count to license' : 'count';
   const text = ` Demand above ${countText(peak, unitOf(kind))} is estimated from ${sources}, so the right ${count} may be ${low} to ${high}.`;
   if (unclearRetries === 0) return text;
-  return `${text} Repeated denials (${unclearRetries.toLocaleString('en-US')}) count as retries, but may be separate jobs on one host. Let jobs queue to tell them apart.`;
+  return `${text} Repeated denials (${numberText(unclearRetries)}) count as retries, but may be separate jobs on one host. Let jobs queue to tell them apart.`;
 }
 
 function named({ licensed, named: seats, peopleShort, peak }: Counted): Finding {
@@ -227,7 +227,7 @@ function metered(use: Counted, { licensedMs }: Evidence): Finding {
   const count = roundedUp(1.1 * Math.max(need, peopleShort > 0 ? licensed : 0));
   const period = per === 'once' ? 'year' : per;
   const rate = need > peak ? `At this rate, a ${period} needs` : `The busiest ${period} needed`;
-  const text = `${rate} ${countText(need, 'unit')}, and the license allows ${licensed.toLocaleString('en-US')}.`;
+  const text = `${rate} ${countText(need, 'unit')}, and the license allows ${numberText(licensed)}.`;
   if (peopleShort > 0) return ['USED_UP', count, `${deniedText(peopleShort)} for lack of units. ${text}`];
   if (need > licensed) return ['USED_UP', count, text];
   return count < licensed ? ['SPARE', count, text] : ['ENOUGH', licensed, text];

@@ -3,9 +3,11 @@ import { hourMs, pluralForm } from '@lic/interfaces/internal';
 /** `toLocaleString` would look up the locale for each of thousands of features. */
 const numbers = new Intl.NumberFormat('en-US');
 
+export const numberText = (count: number): string => numbers.format(count);
+
 /** `1 seat`, `1,200 seats`. */
 export const countText = (count: number, one: string, many?: string): string =>
-  `${numbers.format(count)} ${pluralForm(count, one, many)}`;
+  `${numberText(count)} ${pluralForm(count, one, many)}`;
 
 export const peopleText = (count: number): string => countText(count, 'person', 'people');
 
