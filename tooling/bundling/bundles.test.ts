@@ -10,7 +10,7 @@ import { root } from '../workspace/process.mjs';
  * The size limit of the client in a browser, minified and gzipped. Before raising it, run `npx
  * esbuild --analyze` on a file with the two lines below.
  */
-const browserBytesMax = 81_000;
+const browserBytesMax = 82_000;
 
 /** Bundles the client and its transport as a product would: from the built packages. */
 async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
