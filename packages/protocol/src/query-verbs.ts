@@ -31,6 +31,13 @@ const requests = {
   user,
   group: nameSchema.optional().describe('only members of this policy group'),
 };
+const cursor = z
+  .string()
+  .regex(/^\d-\d{1,15}$/, 'expected the `next` or `rest` of an earlier page')
+  .optional();
+const from = cursor.describe(
+  '`rest` from the previous page; the fast way to read all rows, since `total` then counts only the page; not with `sort`',
+);
 const requestOrders = ['user', 'host', 'group', 'feature', 'count'] as const;
 const sortBy = <const Order extends string>(...orders: readonly Order[]) =>
   z
@@ -157,16 +164,15 @@ export const querySchema = z.discriminatedUnion('verb', [
         .optional()
         .describe('only borrows, idle grants, or grants of unresponsive clients'),
       sort: sortBy(...requestOrders, 'since', 'until', 'state'),
-      after: z
-        .string()
-        .regex(/^\d-\d{1,15}$/, 'expected the `next` of an earlier page')
-        .optional()
-        .describe('`next` from the previous page, so that no grant is skipped when others end; not with `sort`'),
+      after: cursor.describe(
+        '`next` from the previous page, so that no grant is skipped when others end; not with `sort`',
+      ),
+      from,
     })
     .describe('Searches grants and borrows, oldest first')
     .meta({ role: 'viewer', isPublic: true }),
   z
-    .strictObject({ verb: z.literal('queue'), ...requests, sort: sortBy(...requestOrders, 'position', 'until') })
+    .strictObject({ verb: z.literal('queue'), ...requests, sort: sortBy(...requestOrders, 'position', 'until'), from })
     .describe('Searches waiting checkouts, in queue order')
     .meta({ role: 'viewer', isPublic: true }),
   z

@@ -227,7 +227,8 @@ const refusedBeforeStart: ReadonlySet<string> = new Set([
 function isRefusedBeforeStart(error: unknown): boolean {
   // Without a boot id, `lic recover SERVER --keep` is for that server alone.
   const isForAnother = isLicError(error, 'REFUSED') && error.details['reason'] === 'BOOT_ID_NEEDED';
-  return refusedBeforeStart.has(refusalCode(error) ?? '') || isUnknownVerb(error) || isForAnother;
+  const isTooNew = isUnknownVerb(error) || isUnknownField(error);
+  return refusedBeforeStart.has(refusalCode(error) ?? '') || isTooNew || isForAnother;
 }
 
 /** The server's code if it refused; undefined if it was not reached. */
@@ -242,8 +243,17 @@ export function isTokenRefused(error: unknown): boolean {
 }
 
 function isUnknownVerb(error: unknown): boolean {
-  if (!isLicError(error) || (refusalCode(error) ?? error.code) !== 'BAD_MESSAGE') return false;
-  return error.details['path'] === 'request.verb';
+  return malformedPath(error) === 'request.verb';
+}
+
+/** Whether a server has refused a request for a field that its release does not know. */
+export function isUnknownField(error: unknown): boolean {
+  return malformedPath(error) === 'request';
+}
+
+function malformedPath(error: unknown): unknown {
+  const isMalformed = isLicError(error) && (refusalCode(error) ?? error.code) === 'BAD_MESSAGE';
+  return isMalformed ? error.details['path'] : undefined;
 }
 
 /** Converts a `REFUSED` error to an error with the server's own code. */

@@ -24,7 +24,7 @@ import { ledgerLimits } from './contract/limits.ts';
 import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
-import type { GrantView, NamedSeatView, PoolView } from './contract/views.ts';
+import type { GrantView, NamedSeatView, PoolView, QueueView } from './contract/views.ts';
 import type { DirectoryViews, Ledger, SettingsViews } from './ledger.ts';
 import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { userKey } from './pools/holders.ts';
@@ -58,7 +58,7 @@ import {
   viewQueuedCheckout,
   viewSession,
 } from './state/record-views.ts';
-import type { Grant } from './state/records.ts';
+import type { Grant, QueuedCheckout } from './state/records.ts';
 import { nextDeadlineMs, rewindTime } from './terms/license-time.ts';
 import { supersededAmong } from './terms/superseded-licenses.ts';
 
@@ -215,7 +215,7 @@ export function createLedger(
       return session === undefined ? [] : grantsOf(session).map(viewGrant);
     },
     grantCountOf: (id) => state.sessionsById.get(id)?.grants ?? 0,
-    grants: () => viewAll(state),
+    grants: (above) => viewAll(state, above),
     namedSeats: () => viewNamedSeats(state),
     userKey: (user) => userKey(state, user),
     queueOf(id) {
@@ -230,8 +230,9 @@ export function createLedger(
     planAssignments,
     queue(name) {
       const queue = state.features.get(name)?.queue;
-      return map(queue === undefined ? [] : entriesOf(queue), viewQueuedCheckout);
+      return viewWaiting(queue === undefined ? [] : [...entriesOf(queue)]);
     },
+    queuedAbove: (serial) => map(state.queuedCheckouts.walk(serial), viewQueuedCheckout),
     queueNameOf: (name) => state.features.get(name)?.queue.name ?? name,
     queueHeads: () =>
       [...state.queued]
@@ -337,8 +338,13 @@ function viewGrants(grants: IterableIterator<Grant>): IterableIterator<GrantView
   return map(grants, viewGrant);
 }
 
-function* viewAll(state: LedgerState): IterableIterator<GrantView> {
-  yield* viewGrants(state.grants.walk());
+/** Skips the entries that have left their queue since the list was made. */
+function* viewWaiting(entries: readonly QueuedCheckout[]): IterableIterator<QueueView> {
+  for (const entry of entries) if (entry.isLive) yield viewQueuedCheckout(entry);
+}
+
+function* viewAll(state: LedgerState, above?: number): IterableIterator<GrantView> {
+  yield* viewGrants(state.grants.walk(above));
   yield* map(state.lingers.walk(), viewLinger);
   yield* map(state.borrows.walk(), viewBorrow);
 }

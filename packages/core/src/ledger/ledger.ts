@@ -90,8 +90,10 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   grantCountOf?(session: string): number;
   /**
    * All grants, iterated lazily, oldest first: those of sessions, then the *lingering* ones, then the *borrowed* ones.
+   *
+   * @param above Skips the grants of sessions up to the one with this number in its id.
    */
-  grants(): IterableIterator<GrantView>;
+  grants(above?: number): IterableIterator<GrantView>;
   /**
    * All seats that have or had a named user, in the order of their first assignment. Includes features that are no
    * longer licensed.
@@ -111,7 +113,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   assignable(isBound: (session: string) => boolean): readonly AssignableView[];
   /**
    * Iterates lazily over a feature's queue from its head, and then over the checkouts that wait for a limit.
-   * Includes entries for features that share pools with it.
+   * Includes entries for features that share pools with it. An entry that waits throughout is seen exactly once.
    */
   queue(feature: string): IterableIterator<QueueView>;
   /** The name of a feature's queue. All features that share pools under the license in force have the same queue. */

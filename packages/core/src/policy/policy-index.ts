@@ -38,13 +38,26 @@ export interface Verdict {
   readonly priorityBy: PolicyRule | undefined;
 }
 
+/** Indexes the rules by feature, with one rule in each step. */
+export function* ruleSetsOf(document: PolicyDocument): Generator<void, ReadonlyMap<string, RuleSet>> {
+  const { rules } = foldDocument({ ...document, groups: {}, hostGroups: {} });
+  const sets = new Map<string, RuleSet>();
+  for (const rule of rules) {
+    yield;
+    const set = sets.get(rule.feature) ?? new RuleSet(document.patterns === true);
+    sets.set(rule.feature, set);
+    set.add(rule);
+  }
+  return sets;
+}
+
 /**
  * A policy, indexed by subject. The rules for an asker are found by hash, in time that does not depend on the number of
  * rules.
  */
 export class PolicyIndex {
   readonly document: PolicyDocument;
-  readonly #sets = new Map<string, RuleSet>();
+  readonly #sets: ReadonlyMap<string, RuleSet>;
   readonly #features = new Map<string, FeaturePolicy>();
   readonly #memberships: Memberships;
   readonly #star: RuleSet;
@@ -55,16 +68,11 @@ export class PolicyIndex {
     document: PolicyDocument,
     users = new UserGroups(document),
     hosts = allSteps(membershipsOf(document, 'hostGroups')),
+    sets = allSteps(ruleSetsOf(document)),
   ) {
     this.document = document;
-    const { rules } = foldDocument({ ...document, groups: {}, hostGroups: {} });
-    const hasPatterns = document.patterns === true;
     this.#memberships = { users, hosts };
-    for (const rule of rules) {
-      const set = this.#sets.get(rule.feature) ?? new RuleSet(hasPatterns);
-      this.#sets.set(rule.feature, set);
-      set.add(rule);
-    }
+    this.#sets = sets;
     this.#star = this.#sets.get('*') ?? new RuleSet();
     this.#starReserves = new ReserveList(this.#star.reserves);
   }

@@ -116,6 +116,7 @@ export const grantPageSchema = pageOf(
     .optional()
     .describe('no leader has reported which clients are unresponsive or idle'),
   next: z.string().optional().describe('the `after` of the next page; absent on the last one'),
+  rest: z.string().optional().describe('the `from` of the next page; absent on the last one'),
 });
 
 export const queuePageSchema = pageOf(
@@ -132,7 +133,12 @@ export const queuePageSchema = pageOf(
     isAtLimit: z.boolean().optional().describe('it waits for a `max` rule before it joins the queue'),
     until: z.string().describe('when the checkout stops waiting'),
   }),
-);
+).extend({
+  rest: z
+    .string()
+    .optional()
+    .describe('the `from` of the next page, if more rows follow; such pages list the whole queue by arrival'),
+});
 
 export const denialPageSchema = pageOf(
   z.object({

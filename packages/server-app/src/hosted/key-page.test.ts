@@ -1,6 +1,11 @@
 import type { PersonalKeyView } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { type KeyPage, keyPage, keysPerPageMax } from './key-page.ts';
+
+it('has room on the first page for all keys that an older release allows', () => {
+  expect(keysPerPageMax).toBeGreaterThanOrEqual(ledgerLimits.smallPersonalKeysMax);
+});
 
 it('lists each key once, by name and in pages', { tags: 'slow' }, () => {
   const total = 2 * keysPerPageMax + 1;

@@ -1,7 +1,7 @@
 import type { PersonalKeyView } from '@lic/core';
 import { rowsPerStep } from '../admin/queries/search.ts';
 
-/** The personal keys that one answer lists. */
+/** The personal keys that one answer lists. A caller that knows no pages gets all keys that an older ledger allows. */
 export const keysPerPageMax = 10_000;
 
 export interface KeyPage {

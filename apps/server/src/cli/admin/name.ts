@@ -1,8 +1,9 @@
-import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
+import type { VerbResult } from '@lic/protocol/internal/api';
 import { plain, print, printTable, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
+import { type AdminOptions, admin, administering, printAnswer } from './admin.ts';
+import { allSeats } from './all-seats.ts';
 
 /** Options of `lic name`. */
 export type NameOptions = AdminOptions & { readonly free?: string; readonly version?: string };
@@ -23,18 +24,6 @@ export function name(feature: string | undefined, user: string | undefined, opti
   if (feature === undefined) throw usageError('--free requires a feature. Use lic name FEATURE --free USER.');
   const asked = { ...(user && { user }), ...(free && { free }), ...(version && { version }) };
   return admin({ verb: 'name', feature, ...asked }, rest);
-}
-
-/** Fetches all pages. An older server has no `total`, and lists only its first page. */
-async function allSeats(ask: Ask, feature: string | undefined): Promise<{ message: string; result: Seats }> {
-  const seats: Seats['seats'][number][] = [];
-  for (;;) {
-    const offset = seats.length > 0 && { offset: seats.length };
-    const { message, result } = await ask({ verb: 'names', ...(feature !== undefined && { feature }), ...offset });
-    const page = verbResults.names.parse(result);
-    seats.push(...page.seats);
-    if (!page.cut || page.total === undefined) return { message, result: { seats, cut: page.cut } };
-  }
 }
 
 function showSeats({ seats, cut }: Seats): void {

@@ -1,11 +1,7 @@
-import type { ServerConnection } from '@lic/client';
 import { splitLicenses } from '@lic/core';
-import { parseBySchema } from '@lic/core/internal';
 import type { LmstatFacts } from '@lic/flexnet/lmstat';
 import { isLicError } from '@lic/interfaces';
-import type { QueuePage } from '@lic/protocol/api';
-import { queryLimits, type WantedReservations } from '@lic/protocol/internal';
-import { queuePageSchema } from '@lic/protocol/internal/api';
+import type { WantedReservations } from '@lic/protocol/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
 import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
@@ -20,10 +16,9 @@ import {
   unwrapped,
 } from '../../remote/requests.ts';
 import { type Access, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { allWaiting } from './all-rows.ts';
 import type { PathServer } from './license-path.ts';
 import { withGrants, withPools } from './whole-report.ts';
-
-const limit = queryLimits.rowsMax;
 
 type Answered = Extract<StatusAnswer, { report: unknown }>;
 type Failed = Exclude<StatusAnswer, Answered>;
@@ -109,19 +104,10 @@ async function completed(
     const pooled = await withPools(report, { connection, token }, reservations);
     if (!hasHolders) return { report: { ...pooled, grants: [] }, vendor, queue: [] };
     const whole = await withGrants(pooled, { connection, token });
-    const queue = whole.pools.some(({ queued }) => queued > 0) ? await allWaiting(connection, token) : [];
-    return { report: whole, vendor, queue };
+    if (whole.pools.every(({ queued }) => queued === 0)) return { report: whole, vendor, queue: [] };
+    const { rows } = await allWaiting((query) => connection.admin(query, token));
+    return { report: whole, vendor, queue: rows };
   } catch (error) {
     throw unwrapped(error);
-  }
-}
-
-async function allWaiting(connection: ServerConnection, token: string | undefined): Promise<QueuePage['rows']> {
-  const waiting: QueuePage['rows'] = [];
-  for (;;) {
-    const { result } = await connection.admin({ verb: 'queue', limit, offset: waiting.length }, token);
-    const { rows } = parseBySchema(queuePageSchema, result);
-    waiting.push(...rows);
-    if (rows.length < limit) return waiting;
   }
 }

@@ -1,14 +1,11 @@
 import type { ServerConnection } from '@lic/client';
 import { parseBySchema } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
-import { queryLimits, statusReportSchema, type WantedReservations, withAllPools } from '@lic/protocol/internal';
-import * as z from 'zod';
+import { statusReportSchema, type WantedReservations, withAllPools } from '@lic/protocol/internal';
 import { printError } from '../../output/print.ts';
 import { bestReport, connect, describeFailure, type StatusAnswer, unwrapped } from '../../remote/requests.ts';
 import type { Access } from '../../remote/server-list.ts';
-
-/** A page of the query `grants`, with only the fields that a report has. */
-const pageSchema = z.object({ rows: statusReportSchema.shape.grants, next: z.string().optional() });
+import { allGrants } from './all-rows.ts';
 
 /** Where the pages come from. With a token, they show names. */
 interface PageSource {
@@ -64,17 +61,12 @@ export async function withGrants(report: StatusReport, { connection, token }: Pa
   if (!report.grantsCut) return report;
   // Pages don't say through which server a client comes.
   const relays = new Map(report.grants.map(({ id, relayedBy }) => [id, relayedBy]));
-  const grants: StatusReport['grants'] = [];
-  let after: string | undefined;
-  do {
-    const query = { verb: 'grants', limit: queryLimits.rowsMax, ...(after && { after }) } as const;
-    const page = parseBySchema(pageSchema, (await connection.admin(query, token)).result);
-    for (const grant of page.rows) {
-      const relayedBy = relays.get(grant.id);
-      grants.push(relayedBy === undefined ? grant : { ...grant, relayedBy });
-    }
-    after = page.next;
-  } while (after !== undefined);
+  const { rows } = await allGrants((query) => connection.admin(query, token));
+  // A report has fewer fields than a page.
+  const grants = parseBySchema(statusReportSchema.shape.grants, rows).map((grant) => {
+    const relayedBy = relays.get(grant.id);
+    return relayedBy === undefined ? grant : { ...grant, relayedBy };
+  });
   const { grantCount: _, ...rest } = report;
   return { ...rest, grants, grantsCut: false };
 }

@@ -4,11 +4,11 @@ import type { PolicyCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { ok } from '../contract/replies.ts';
-import { changeTallies, countedGrants, countQueued } from '../policy/tallies.ts';
+import { changeTallies, countedGrants, prioritize } from '../policy/tallies.ts';
 import { useReservations } from '../pools/lingering.ts';
 import type { IndexedPolicy } from '../state/indexed-policy.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
-import { fitPools } from '../terms/fit-pools.ts';
+import { fitPoolsAndCountQueues } from '../terms/fit-pools.ts';
 import { regroupUsers } from '../terms/regroup-users.ts';
 import { sweep } from '../terms/sweep.ts';
 import { dropUnnamedGroups } from './members-command.ts';
@@ -67,12 +67,12 @@ export function applyDefaultCase(state: LedgerState): void {
 
 function adopt(state: LedgerState, policy: IndexedPolicy): void {
   state.adoptPolicy(policy);
-  for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
+  for (const { checkouts: entries } of state.queued) for (const entry of entries) prioritize(state, entry);
 }
 
 function followPolicy(state: LedgerState): void {
   regroupUsers(state);
-  // `fitPools` also sorts the queues by priority.
-  fitPools(state, state.license!, state.settings!);
+  // This also sorts the queues by priority.
+  fitPoolsAndCountQueues(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
 }

@@ -1,6 +1,6 @@
 import { partsOf } from '../bookings/joint-bookings.ts';
 import { serialOf } from '../contract/public-ids.ts';
-import type { AssignableView } from '../contract/views.ts';
+import type { AssignableView, QueueView } from '../contract/views.ts';
 import { isAllClosed } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewQueuedCheckout } from '../state/record-views.ts';
@@ -23,9 +23,11 @@ export interface PlanOptions {
   readonly areTermsChanging: boolean;
 }
 
-/** The ledger's view for the leader that serves the queues. */
+/** The ledger's views for the servers that serve and list the queues. */
 export interface QueueViews {
   planAssignments(presenceOf: (session: string) => Presence): AssignmentPlanner;
+  /** Iterates lazily, by arrival, over the entries of all queues whose ids have a higher number. */
+  queuedAbove(number: number): IterableIterator<QueueView>;
 }
 
 /** A command may get its time later than it is chosen, if proposals are held back. */

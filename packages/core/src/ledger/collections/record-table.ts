@@ -69,9 +69,9 @@ export class RecordTable<R extends { readonly serial: number }> {
     return this.after(-1);
   }
 
-  /** All records in the order of their serials. Records added or deleted meanwhile may or may not be seen. */
-  *walk(): IterableIterator<R> {
-    for (let record = this.first(); record !== undefined; record = this.after(record.serial)) yield record;
+  /** The records above a serial, in order. Records added or deleted meanwhile may or may not be seen. */
+  *walk(above = -1): IterableIterator<R> {
+    for (let record = this.after(above); record !== undefined; record = this.after(record.serial)) yield record;
   }
 
   /**

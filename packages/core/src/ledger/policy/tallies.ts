@@ -55,10 +55,15 @@ export function changeTallies(policy: PolicyIndex | undefined, grant: Taken, cha
 
 /** Counts a queued checkout for the policy's rules. `uncountQueued` reverts it under the same license. */
 export function countQueued(state: LedgerState, entry: QueuedCheckout): void {
+  prioritize(state, entry);
+  changeQueuedTallies(state, entry, 'add');
+}
+
+/** Gives a queued checkout its priority under the active policy. */
+export function prioritize(state: LedgerState, entry: QueuedCheckout): void {
   const priorityOf = (feature: string) => evaluatePolicy(state, feature, entry)?.priority ?? 0;
   // The parts of a booking have one priority, so that any two bookings have the same order in all queues.
   entry.priority = entry.isBooking ? Math.min(...entry.featuresToBook.map(priorityOf)) : priorityOf(entry.feature.name);
-  changeQueuedTallies(state, entry, 'add');
 }
 
 export function uncountQueued(state: LedgerState, entry: QueuedCheckout): void {

@@ -32,7 +32,8 @@ export function personalKeyViews(state: () => LedgerState): PersonalKeyViews & P
   return {
     personalKeys: () => [...table().current.values()].map(view).sort((a, b) => (a.name < b.name ? -1 : 1)),
     *walkPersonalKeys() {
-      for (const stored of table().current.values()) yield view(stored);
+      // A key that replaces another goes to the end of the table, where a walk would meet its name again.
+      for (const stored of [...table().current.values()]) yield view(stored);
     },
     formerPersonalKeys: () => [...table().former.values()].map(view),
     personalKeyBy(key) {

@@ -1,6 +1,6 @@
 import { type Asker, type PolicyDocument, type RuleView, ruleText, viewRule } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
-import { PolicyIndex } from '../../policy/policy-index.ts';
+import { PolicyIndex, ruleSetsOf } from '../../policy/policy-index.ts';
 import { type DirectoryIndex, type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -54,7 +54,7 @@ export function* previewPolicy(
       indexWithout(state.directory, supposed),
     );
     const hosts = yield* membershipsOf(document, 'hostGroups');
-    const scan = new PolicyScan(new PolicyIndex(document, groups, hosts));
+    const scan = new PolicyScan(new PolicyIndex(document, groups, hosts, yield* ruleSetsOf(document)));
     yield;
     for (const kind of [kinds.grant, kinds.queued, kinds.borrow]) {
       let checked = 0;

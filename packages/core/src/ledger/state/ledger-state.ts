@@ -3,7 +3,7 @@ import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
 import type { PolicyDocument } from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
-import { PolicyIndex } from '../../policy/policy-index.ts';
+import { PolicyIndex, ruleSetsOf } from '../../policy/policy-index.ts';
 import { UserGroups } from '../../policy/user-groups.ts';
 import { UserNames } from '../../policy/user-names.ts';
 import { IdIndex } from '../collections/id-index.ts';
@@ -345,7 +345,8 @@ export class LedgerState extends LedgerGlobals {
       users,
       this.directory,
     );
-    const index = document.rules.length === 0 ? undefined : new PolicyIndex(document, userGroups, hosts);
+    const sets = yield* ruleSetsOf(document);
+    const index = document.rules.length === 0 ? undefined : new PolicyIndex(document, userGroups, hosts, sets);
     yield;
     // The state's own hasher may be used between two steps.
     const hash = new RecordHash();

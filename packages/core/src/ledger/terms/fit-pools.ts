@@ -24,9 +24,14 @@ import { fitLeases, fitPoolLease } from './lease-bounds.ts';
  * names stays, *removed*, until its grants have ended or moved. A smaller count evicts nobody (I2's exception).
  */
 export function fitPools(state: LedgerState, license: License, settings: LedgerSettings): void {
+  for (const { checkouts: entries } of state.queued) for (const entry of entries) uncountQueued(state, entry);
+  fitPoolsAndCountQueues(state, license, settings);
+}
+
+/** {@link fitPools} under a policy whose rules have not counted the queued checkouts yet. */
+export function fitPoolsAndCountQueues(state: LedgerState, license: License, settings: LedgerSettings): void {
   const known = new Map<string, Pool>();
   for (const pool of state.pools.walk()) known.set(coveredKey(pool.featureName, pool.version), pool);
-  for (const { checkouts: entries } of state.queued) for (const entry of entries) uncountQueued(state, entry);
   for (const feature of state.features.values()) feature.pools = [];
   state.licensed = [...featuresByPool(license).values()].map((parts) => {
     const [feature] = parts;

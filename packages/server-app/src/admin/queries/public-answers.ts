@@ -34,8 +34,8 @@ const publicAnswerFields: { readonly [Name in Verb]?: PublicFields<VerbResult<Na
     },
   },
   pools: { rows: publicPoolFields, licenseHash: true },
-  grants: { rows: publicGrantFields, counts: {}, next: true },
-  queue: { rows: { ...request, id: true, version: true, until: true } },
+  grants: { rows: publicGrantFields, counts: {}, next: true, rest: true },
+  queue: { rows: { ...request, id: true, version: true, until: true }, rest: true },
   denials: {
     rows: {
       ...request,

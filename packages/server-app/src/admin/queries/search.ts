@@ -24,6 +24,8 @@ export interface Searched<Row> {
   isListed?(row: Row): boolean;
   /** Whether the row was on an earlier page. */
   isPast?(row: Row): boolean;
+  /** Whether the search ends with its page, which is then all that `total` counts. */
+  readonly endsWithPage?: boolean;
   /** The value that each order sorts by. With any other `sort`, the rows keep their order. */
   readonly orders?: Readonly<Record<string, ((row: Row) => SortValue) | undefined>>;
 }
@@ -52,9 +54,10 @@ export function* search<Row>(
     if (valueIn !== undefined) addTo(byValue, valueIn(row), row);
     else if (ahead >= offset && rows.length < limit) rows.push(row);
     ahead++;
+    if (searched.endsWithPage === true && ahead > offset + limit) break;
   }
   const hasMore = ahead > offset + limit;
-  if (valueIn === undefined) return { rows, total, hasMore };
+  if (valueIn === undefined) return { rows, total: searched.endsWithPage === true ? rows.length : total, hasMore };
   return { rows: (yield* firstRows(byValue, sort.startsWith('-'), offset + limit)).slice(offset), total, hasMore };
 }
 

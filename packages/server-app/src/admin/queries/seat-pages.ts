@@ -1,5 +1,5 @@
-import type { GrantView, Ledger } from '@lic/core';
-import { holderDetailsOf } from '@lic/core/internal';
+import type { GrantView, Ledger, QueueView } from '@lic/core';
+import { holderDetailsOf, type QueueViews } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
@@ -10,26 +10,38 @@ import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
 /** Grants are listed part by part, and by their number within each part. A cursor names both. */
 const parts = { active: 0, ending: 0, lingering: 1, borrowed: 2 } as const;
-const numberOf = ({ id }: GrantView): number => Number(id.slice(1));
+const numberOf = ({ id }: { readonly id: string }): number => Number(id.slice(1));
+
+/** Throws `BAD_MESSAGE` for a cursor in a sorted list. */
+function positionOf({ after, from, sort }: Partial<Record<'after' | 'from' | 'sort', string | undefined>>) {
+  const cursor = from ?? after;
+  if (cursor !== undefined && sort !== undefined) {
+    const field = from === undefined ? 'after' : 'from';
+    throw new LicError('BAD_MESSAGE', `"${field}" works only with the default order. With "sort", use "offset".`);
+  }
+  const [part = -1, number = 0] = cursor?.split('-').map(Number) ?? [];
+  return { part, number };
+}
 
 export interface GrantSources {
   readonly ledger: Pick<Ledger, 'grants' | 'groupsOf' | 'seatsAtEnd'>;
   readonly activity: KnownActivity | undefined;
 }
 
-/** Throws `BAD_MESSAGE` for a cursor in a sorted list. */
 export function* grantPage(
   { ledger, activity }: GrantSources,
   query: Query<'grants'>,
   reader: Reader,
 ): Generator<void, GrantPage> {
-  const { after, sort, only = 'all' } = query;
-  if (after !== undefined && sort !== undefined)
-    throw new LicError('BAD_MESSAGE', '"after" works only with the default order. With "sort", use "offset".');
-  const [part = -1, number = 0] = after?.split('-').map(Number) ?? [];
+  const { from, sort, only = 'all' } = query;
+  const { part, number } = positionOf(query);
+  const isCounted = from === undefined;
+  const lastActive = part === parts.active ? number : Number.MAX_SAFE_INTEGER;
+  const grants = ledger.grants(isCounted ? undefined : lastActive);
   const { namesOf, groupsIn, isWanted, orders } = requestsFor(ledger, query, reader);
   const counts = { all: 0, borrowed: 0, idle: 0, silent: 0 };
-  const { rows, total, hasMore } = yield* search(inOrder(ledger.grants()), query, {
+  const { rows, total, hasMore } = yield* search(inOrder(grants), query, {
+    endsWithPage: !isCounted,
     textOf: (grant) => `${grant.id} ${grant.feature} ${namesOf(grant)}`,
     isWanted,
     isListed(grant) {
@@ -47,6 +59,7 @@ export function* grantPage(
     },
   });
   const last = hasMore && sort === undefined ? rows.at(-1) : undefined;
+  const next = last && `${parts[last.state]}-${numberOf(last)}`;
   const shown = yield* mapInSteps(rows, (grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
     const endingUntilMs = activity?.endingUntil.get(grant.id);
@@ -55,8 +68,8 @@ export function* grantPage(
   return {
     rows: shown,
     total,
-    ...(last && { next: `${parts[last.state]}-${numberOf(last)}` }),
-    ...(counts.all > 0 && { counts }),
+    ...(next && { next, rest: next }),
+    ...(isCounted && counts.all > 0 && { counts }),
     ...(counts.all > 0 && activity === undefined && { isActivityUnknown: true }),
   };
 }
@@ -92,11 +105,17 @@ function urgencyOf({ state, silentMs, idleMs }: Condition): number {
   return conditions.indexOf(state) * centuryMs - Math.min(centuryMs - 1, silentMs ?? idleMs ?? 0);
 }
 
-/** The ledger has lingering grants in the order of their expiry, and all others by their number. */
+/**
+ * The ledger has lingering grants in the order of their expiry, and all others by their number. A grant that begins to
+ * linger during the search is listed once.
+ */
 function* inOrder(grants: Iterable<GrantView>): Generator<GrantView> {
+  const listed = new Set<string>();
   const lingering: GrantView[] = [];
   const takeLingering = () => lingering.splice(0).sort((a, b) => numberOf(a) - numberOf(b));
   for (const grant of grants) {
+    if (listed.has(grant.id)) continue;
+    if (parts[grant.state] === parts.active) listed.add(grant.id);
     if (grant.state === 'borrowed') yield* takeLingering();
     if (grant.state === 'lingering') lingering.push(grant);
     else yield grant;
@@ -104,27 +123,33 @@ function* inOrder(grants: Iterable<GrantView>): Generator<GrantView> {
   yield* takeLingering();
 }
 
-export function* queuePage(ledger: Ledger, query: Query<'queue'>, reader: Reader): Generator<void, QueuePage> {
+/** Entries move up and overtake each other, so only the order of arrival has a cursor that misses none. */
+export function* queuePage(
+  ledger: Ledger & QueueViews,
+  query: Query<'queue'>,
+  reader: Reader,
+): Generator<void, QueuePage> {
   const { namesOf, groupsIn, isWanted, orders } = requestsFor(ledger, query, reader);
-  const { rows, total } = yield* search(queueEntries(ledger), query, {
+  const { number } = positionOf(query);
+  const isByArrival = query.from !== undefined;
+  const entries = isByArrival ? ledger.queuedAbove(number) : queueEntries(ledger);
+  const { rows, total, hasMore } = yield* search(entries, query, {
+    endsWithPage: isByArrival,
     textOf: (entry) => `${entry.id} ${entry.feature} ${namesOf(entry)}`,
     isWanted,
     orders: { ...orders, position: ({ position }) => position, until: ({ untilMs }) => untilMs },
   });
-  const shown = yield* mapInSteps(rows, ({ untilMs, ...entry }) => ({
-    ...entry,
-    ...groupsIn(entry),
-    until: new Date(untilMs).toISOString(),
-  }));
-  return { rows: shown, total };
+  const shown = yield* mapInSteps(rows, (entry) => {
+    const { id, feature, version, count, user, host, position, untilMs } = entry;
+    const atLimit = entry.limit === 'waiting' && { isAtLimit: true };
+    const asked = { id, feature, version, count, user, host, ...holderDetailsOf(entry) };
+    return { ...asked, position, ...atLimit, ...groupsIn(entry), until: new Date(untilMs).toISOString() };
+  });
+  const last = hasMore && query.sort === undefined ? rows.at(-1) : undefined;
+  return { rows: shown, total, ...(last && { rest: `0-${isByArrival ? numberOf(last) : 0}` }) };
 }
 
 /** All queued checkouts, each queue from its head. */
-export function* queueEntries(ledger: Ledger) {
-  for (const head of ledger.queueHeads())
-    for (const entry of ledger.queue(head.feature)) {
-      const { id, feature, version, count, user, host, position, untilMs } = entry;
-      const atLimit = entry.limit === 'waiting' && { isAtLimit: true };
-      yield { id, feature, version, count, user, host, ...holderDetailsOf(entry), position, ...atLimit, untilMs };
-    }
+export function* queueEntries(ledger: Ledger): Generator<QueueView> {
+  for (const head of ledger.queueHeads()) yield* ledger.queue(head.feature);
 }

@@ -1,4 +1,4 @@
-import type { LedgerCommand } from '@lic/core';
+import type { GrantView, Ledger, LedgerCommand } from '@lic/core';
 import type { SeatsAtEnd } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { hourMs, minuteMs, plural, pluralForm } from '@lic/interfaces/internal';
@@ -15,15 +15,13 @@ type Revocation = Omit<Extract<LedgerCommand, { kind: 'revoke' }>, 'kind' | 'at'
 
 export const revoke: Verb<'revoke'> = async (context, { grants, reason, dryRun }) => {
   const { ledger } = context;
-  const unknown = grants.filter((grant) => ledger.grant(grant) === undefined);
+  const { views, unknown } = await inQuerySlices(context, lookUp(ledger, grants));
   if (unknown.length > 0) {
     const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current grants.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_GRANT', grants: unknown } });
   }
-  if (dryRun === true) {
-    const views = [...new Set(grants)].map((id) => ledger.grant(id)!);
+  if (dryRun === true)
     return { message: await inQuerySlices(context, revocationPreview(ledger, views)), result: { grants } };
-  }
   const seats = ledger.seatsAtEnd?.(grants);
   await endGrants(context, { grants, reason });
   return {
@@ -31,6 +29,19 @@ export const revoke: Verb<'revoke'> = async (context, { grants, reason, dryRun }
     result: { grants },
   };
 };
+
+/** The distinct grants with these ids, and the ids that no grant has. */
+function* lookUp(ledger: Ledger, ids: readonly string[]): Generator<void, { views: GrantView[]; unknown: string[] }> {
+  const byId = new Map<string, GrantView>();
+  const unknown: string[] = [];
+  for (const id of ids) {
+    const view = ledger.grant(id);
+    if (view === undefined) unknown.push(id);
+    else byId.set(id, view);
+    yield;
+  }
+  return { views: [...byId.values()], unknown };
+}
 
 /** Ends all grants of a dead holder, in whatever sessions. Grants that it obtains meanwhile are not looked for. */
 export const remove: Verb<'remove'> = async (context, { holder, reason, dryRun }) => {
