@@ -32,6 +32,12 @@ it('prefers a report with names to a masked one that is a few entries newer', ()
   expect(bestReport([masked, full])).toMatchObject({ hashIndex: 100 });
 });
 
+it("prefers the leader's own report, since a standby of an older release drops the flags of cut lists", () => {
+  const relayed = { ...answer(true, { hashIndex: 103 }), from: { name: 'birch', rank: 2 } };
+  const own = { ...answer(true, { poolsCut: true }), from: { name: 'ash', rank: 1 } };
+  expect(bestReport([relayed, own])).toMatchObject({ poolsCut: true });
+});
+
 it('takes the newest report where no server has a quorum', () => {
   const without = { quorum: false, inControl: null };
   const [full, newer] = [answer(true, without), answer(false, { ...without, hashIndex: 103 })];

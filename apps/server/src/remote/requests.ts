@@ -102,24 +102,36 @@ async function reportOf(connection: ServerConnection, token: string | undefined)
   }
 }
 
+/** The answer of a server that has sent its report. */
+export type Answered = Extract<StatusAnswer, { report: unknown }>;
+
+const isFromLeader = ({ from, report }: Answered): boolean => from?.rank === report.inControl;
+
 /**
- * Picks the best report. Reports with a quorum are all up to date, so among them one with user and host names is
- * preferred. Without a quorum, the report with the highest term and index wins.
+ * Picks the answer with the best report. Reports with a quorum are all up to date, so among them one with user and host
+ * names is preferred, and then the leader's own: a standby drops the fields that its release doesn't know, and its
+ * pages may lag. Without a quorum, the report with the highest term and index wins.
  *
  * @throws as {@link checkReleases} does.
  */
-export function bestReport(answers: readonly StatusAnswer[]): StatusReport | undefined {
+export function bestAnswer(answers: readonly StatusAnswer[]): Answered | undefined {
   checkReleases(answers);
-  const given = answers.flatMap((answer) => ('report' in answer ? [answer] : []));
+  const given = answers.filter((answer) => 'report' in answer);
   const [best] = given.sort(
-    ({ report: a, isFull: aFull }, { report: b, isFull: bFull }) =>
-      Number(b.quorum) - Number(a.quorum) ||
-      (a.quorum ? Number(bFull) - Number(aFull) : 0) ||
-      b.term - a.term ||
-      (b.hashIndex ?? 0) - (a.hashIndex ?? 0) ||
-      Number(bFull) - Number(aFull),
+    (a, b) =>
+      Number(b.report.quorum) - Number(a.report.quorum) ||
+      (a.report.quorum ? Number(b.isFull) - Number(a.isFull) : 0) ||
+      b.report.term - a.report.term ||
+      Number(isFromLeader(b)) - Number(isFromLeader(a)) ||
+      (b.report.hashIndex ?? 0) - (a.report.hashIndex ?? 0) ||
+      Number(b.isFull) - Number(a.isFull),
   );
-  return best?.report;
+  return best;
+}
+
+/** The report of the {@link bestAnswer}. */
+export function bestReport(answers: readonly StatusAnswer[]): StatusReport | undefined {
+  return bestAnswer(answers)?.report;
 }
 
 /** Throws `SERVER_TOO_OLD` if a server is too old and no report has a quorum, because the older servers may have one. */

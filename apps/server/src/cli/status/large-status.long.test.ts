@@ -27,6 +27,7 @@ it('prints the reservations and grants that a report leaves out', async () => {
   expect(report.pools.map(({ reservations }) => reservations?.length)).toEqual(times(80, () => 120));
   const { stdout, stderr } = await triad.lic('status');
   expect(stdout).toContain('feature-79 1.0: 1 reserved for user user-0, 1 for user user-1, 1 for user user-2, 117 for');
+  expect(stdout).toContain('Setting for users:');
   expect([stdout.match(/ ann +desk /g)?.length, stderr]).toEqual([1_100, '']);
   expect((await triad.lic('lmstat', '-f', 'FEATURE-79')).stdout.match(/RESERVATION/g)).toHaveLength(120);
 }, 120_000);

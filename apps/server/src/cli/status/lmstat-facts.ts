@@ -7,8 +7,9 @@ import * as z from 'zod';
 import { hostIn, portIn } from '../../config/address.ts';
 import { printError } from '../../output/print.ts';
 import {
+  type Answered,
   askStatus,
-  bestReport,
+  bestAnswer,
   checkReleases,
   connect,
   describeFailure,
@@ -20,7 +21,6 @@ import { allWaiting } from './all-rows.ts';
 import type { PathServer } from './license-path.ts';
 import { withGrants, withPools } from './whole-report.ts';
 
-type Answered = Extract<StatusAnswer, { report: unknown }>;
 type Failed = Exclude<StatusAnswer, Answered>;
 
 /** What {@link lmstatFacts} asks, and whom. */
@@ -82,11 +82,7 @@ function bestOfEachTriad(answers: readonly StatusAnswer[]): readonly Answered[] 
   if (given[0] === undefined) return [];
   const endpoints = new Set(endpointsOf(given[0]));
   const same = given.filter((answer) => endpointsOf(answer).some((one) => endpoints.has(one)));
-  const best = bestReport(same);
-  return [
-    same.find(({ report }) => report === best) ?? given[0],
-    ...bestOfEachTriad(given.filter((answer) => !same.includes(answer))),
-  ];
+  return [bestAnswer(same) ?? given[0], ...bestOfEachTriad(given.filter((answer) => !same.includes(answer)))];
 }
 
 /** Fetches what a status report omits: the vendor, the queues, and the rest of its lists. */

@@ -14,7 +14,7 @@ import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
-import { askStatus, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
+import { askStatus, bestAnswer, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import {
   type Access,
   hostedSeatsOf,
@@ -43,9 +43,10 @@ export async function status(
   const access = await resolveAccess(options);
   const answers = await askServers(options, access);
   const reservations = options.json === true ? queryLimits.reservationsMax : reservationsDescribed;
-  const report = (await wholeReport(answers, access, reservations)) ?? nothingReached(answers);
+  const best = bestAnswer(answers);
+  const report = best === undefined ? nothingReached(answers) : await wholeReport(best, access, reservations);
   if (options.json === true) print(JSON.stringify(report));
-  else showStatus(report, (await hostedSeatsOf(options)) ? undefined : userSetting(report, answers));
+  else showStatus(report, best === undefined || (await hostedSeatsOf(options)) ? undefined : userSetting(best));
   return report.quorum && lapseText(report) === undefined && doubleGrantOf(report) === undefined ? 0 : 1;
 }
 

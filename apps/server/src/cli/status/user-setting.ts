@@ -1,11 +1,9 @@
 import { parseLicense, splitLicenses } from '@lic/core';
-import type { StatusReport } from '@lic/protocol';
 import { serversVariable } from '@lic/protocol/internal';
-import type { StatusAnswer } from '../../remote/requests.ts';
+import type { Answered } from '../../remote/requests.ts';
 
 /** The environment variable with which the vendor's products find the servers of this report, with its value. */
-export function userSetting(report: StatusReport, answers: readonly StatusAnswer[]): string | undefined {
-  const [license] = answers.flatMap((one) => ('report' in one && one.report === report ? [one.license] : []));
+export function userSetting({ report, license }: Answered): string | undefined {
   if (license === undefined) return undefined;
   // The addresses are those of the reporting server's configuration.
   if (report.noticeDetails.some(({ code }) => code === 'ADDRESS_OUTDATED'))

@@ -3,7 +3,7 @@ import { parseBySchema } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { statusReportSchema, type WantedReservations, withAllPools } from '@lic/protocol/internal';
 import { printError } from '../../output/print.ts';
-import { bestReport, connect, describeFailure, type StatusAnswer, unwrapped } from '../../remote/requests.ts';
+import { type Answered, connect, describeFailure, unwrapped } from '../../remote/requests.ts';
 import type { Access } from '../../remote/server-list.ts';
 import { allGrants } from './all-rows.ts';
 
@@ -14,17 +14,13 @@ interface PageSource {
 }
 
 /**
- * The best report, with all its pools and grants, and up to `reservations` of each pool. If a page can't be fetched,
- * it says so on standard error, and the report keeps its flags. Undefined if no server has answered.
+ * An answer's report, with all its pools and grants, and up to `reservations` of each pool. If a page can't be fetched,
+ * it says so on standard error, and the report keeps its flags.
  */
-export async function wholeReport(
-  answers: readonly StatusAnswer[],
-  access: Access,
-  reservations: number,
-): Promise<StatusReport | undefined> {
-  let report = bestReport(answers);
-  if (report === undefined || !isCut(report)) return report;
-  const { server, isFull } = sourceOf(report, answers);
+export async function wholeReport(answer: Answered, access: Access, reservations: number): Promise<StatusReport> {
+  const { server, isFull } = answer;
+  let { report } = answer;
+  if (!isCut(report)) return report;
   try {
     await using connection = await connect(server, access);
     const source = { connection, token: isFull ? server.token : undefined };
@@ -38,13 +34,6 @@ export async function wholeReport(
 
 function isCut({ poolsCut, grantsCut, pools }: StatusReport): boolean {
   return grantsCut || poolsCut === true || pools.some(({ reservationsCut }) => reservationsCut === true);
-}
-
-/** The leader is asked for the pages if it shows as much, because a standby answers from its own data, which may lag. */
-function sourceOf(report: StatusReport, answers: readonly StatusAnswer[]): Extract<StatusAnswer, { report: unknown }> {
-  const given = answers.filter((answer) => 'report' in answer);
-  const best = given.find((answer) => answer.report === report)!;
-  return given.find(({ from, isFull }) => from?.rank === report.inControl && isFull === best.isFull) ?? best;
 }
 
 /** The report with all its pools. */
