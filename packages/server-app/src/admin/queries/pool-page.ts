@@ -9,6 +9,7 @@ import {
   type PoolLedger,
   poolsPerStep,
   reservationsOf,
+  underOneLicense,
 } from '../../observe/status/report-pools.ts';
 import { poolInReport } from '../../observe/status/report-rows.ts';
 import { charsOf, statusLimits } from '../../observe/status/status-limits.ts';
@@ -19,7 +20,11 @@ interface PoolPageParts {
 }
 
 /** Answers `pools`, in steps. */
-export function* poolPage({ ledger, clock }: PoolPageParts, query: Query<'pools'>): Generator<void, PoolPage> {
+export function poolPage(parts: PoolPageParts, query: Query<'pools'>): Generator<void, PoolPage> {
+  return underOneLicense(parts.ledger, () => readPage(parts, query));
+}
+
+function* readPage({ ledger, clock }: PoolPageParts, query: Query<'pools'>): Generator<void, PoolPage> {
   const {
     feature,
     offset = 0,

@@ -6,6 +6,7 @@ import { queryLimits, withAllPools } from '@lic/protocol/internal';
 import { summarizeTriad } from '@lic/protocol/internal/api';
 import { describe, expect, it } from 'vitest';
 import { poolPage } from '../../admin/queries/pool-page.ts';
+import { publicAnswer } from '../../admin/queries/public-answers.ts';
 import { parseReport, poolsInReport, poolsPerStep } from './report-pools.ts';
 import { charsOf, statusLimits } from './status-limits.ts';
 import { ash, factsIn, statusOfAsh } from './status-of-ash.test.fixture.ts';
@@ -91,6 +92,27 @@ it('lists the pools that serve a feature, and counts those that a page skips', (
   });
   const last = pageOf(fixture, { feature: 'cad', offset: 1 });
   expect([last.rows.map(({ feature }) => feature), last.next]).toEqual([['studio'], undefined]);
+});
+
+it('begins a page again if the licenses change while it is being read', () => {
+  const named = (...names: readonly string[]): TestFeature[] => names.map((name) => ({ name, count: 1 }));
+  const fixture = new LedgerFixture(named('cad', 'cam'));
+  const before = pageOf(fixture, {});
+  const steps = poolPage({ ledger: fixture.ledger, clock: { stampMs: () => fixture.atMs } }, { verb: 'pools' });
+  steps.next();
+  fixture.install(named('cad', 'solver'));
+  const page = allSteps(steps);
+  expect(page).not.toEqual(before);
+  expect(page).toEqual(pageOf(fixture, {}));
+});
+
+it('lists a pool to a caller without a role, but not for whom its seats are reserved', () => {
+  const page = pageOf(reserving(2, 2), { limit: 1, reservations: 1 });
+  expect(publicAnswer('pools', page, true)).toEqual(page);
+  expect(publicAnswer('pools', page, false)).toEqual({
+    ...page,
+    rows: [{ ...page.rows[0], reservations: [{ by: 'user', name: '***', count: 1 }], reservationsCut: true }],
+  });
 });
 
 it('lists fewer grants if their names are long, and counts all', { tags: 'slow' }, async () => {

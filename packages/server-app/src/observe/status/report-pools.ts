@@ -18,6 +18,18 @@ export function licenseTimeOf(ledger: Pick<Ledger, 'summary'>, clock: { stampMs(
   return Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
 }
 
+/** Runs steps that read the ledger, and begins again if the licenses have changed between them. */
+export function* underOneLicense<Result>(
+  ledger: Pick<Ledger, 'license'>,
+  read: () => Generator<void, Result>,
+): Generator<void, Result> {
+  for (;;) {
+    const license = ledger.license();
+    const result = yield* read();
+    if (ledger.license() === license) return result;
+  }
+}
+
 /** The pools that reports and pages list, each as it is when it is reached. */
 export function* listedPools(ledger: PoolLedger, timeMs: number): Generator<PoolView> {
   for (const view of ledger.walkPools(timeMs)) if (!isCancellationMark(view.feature, view.version)) yield view;

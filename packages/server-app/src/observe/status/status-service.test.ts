@@ -135,6 +135,7 @@ it('is masked and serialized once for all callers', { tags: 'slow' }, async () =
   const texts = await asked;
   // One run for the first call, and one for all later calls.
   expect(made).toBe(2);
-  expect(new Set(texts).size).toBe(1);
+  // The full text, and the masked one.
+  expect(new Set(texts).size).toBe(2);
   expect(JSON.parse(texts[0]!)).toMatchObject({ quorum: true, inControl: 1 });
 });

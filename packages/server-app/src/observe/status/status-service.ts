@@ -26,7 +26,7 @@ import { redundancyOf } from './redundancy.ts';
 import { RenderedReport } from './rendered-report.ts';
 import { grantsInReport, type ReportGrantsParts } from './report-grants.ts';
 import { type KnownServer, noticesOfServer } from './report-notices.ts';
-import { licenseTimeOf, parseReport, poolsInReport } from './report-pools.ts';
+import { licenseTimeOf, parseReport, poolsInReport, underOneLicense } from './report-pools.ts';
 import { ReportWork } from './report-work.ts';
 import { ServerSurvey, type ServerSurveyParts, serverWaitMs } from './server-survey.ts';
 import { noticesOfTerms, type TermNoticesParts } from './term-notices.ts';
@@ -211,24 +211,20 @@ export class StatusService {
     const before = this.#parts.status.consensus?.status();
     const survey = await this.#survey.take();
     await this.#parts.nextQuerySlice?.();
-    return this.#work.run(this.#compose({ isFresh, before, survey }, hasSeats));
+    return this.#work.run(
+      underOneLicense(this.#parts.ledger, () => this.#compose({ isFresh, before, survey }, hasSeats)),
+    );
   }
 
   /** Commands may be applied between the steps. A report with few pools reads the ledger in a single step. */
   *#compose(occasion: Occasion, hasSeats: boolean): Generator<void, StatusReport> {
     const { ledger, clock } = this.#parts;
-    for (;;) {
-      const license = ledger.license();
-      const termNotices = yield* noticesOfTerms(this.#parts, licenseTimeOf(ledger, clock));
-      const timeMs = licenseTimeOf(ledger, clock);
-      const openFeatures = new Set(this.#parts.openFeatures?.());
-      const report = this.#withoutSeats(occasion, { termNotices, timeMs, openFeatures: openFeatures.size });
-      const seats = hasSeats && {
-        ...grantsInReport(this.#parts),
-        ...(yield* poolsInReport(ledger, timeMs, openFeatures)),
-      };
-      if (ledger.license() === license) return { ...report, ...seats };
-    }
+    const termNotices = yield* noticesOfTerms(this.#parts, licenseTimeOf(ledger, clock));
+    const timeMs = licenseTimeOf(ledger, clock);
+    const openFeatures = new Set(this.#parts.openFeatures?.());
+    const report = this.#withoutSeats(occasion, { termNotices, timeMs, openFeatures: openFeatures.size });
+    if (!hasSeats) return report;
+    return { ...report, ...grantsInReport(this.#parts), ...(yield* poolsInReport(ledger, timeMs, openFeatures)) };
   }
 
   #withoutSeats(
