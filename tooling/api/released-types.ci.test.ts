@@ -51,6 +51,8 @@ const accepted: readonly string[] = [
     (path) =>
       `${path} lacks the variant { readonly code: "refusedByOldReleases"; } & Readonly<{ sentence: string; }> & { readonly features?: readonly string[] | undefined; }`,
   ),
+  // A rule for every feature appeared in the view of each pool. `Ledger.reservations` lists those of one.
+  'PoolView.reservations is missing',
   // A damaged log is cut and amended in one write.
   'Operation.entries is required',
   // The backend also judges the `Host` of a request without an origin.
