@@ -53,6 +53,9 @@ const accepted: readonly string[] = [
   ),
   // A rule for every feature appeared in the view of each pool. `Ledger.reservations` lists those of one.
   'PoolView.reservations is missing',
+  // Only lic makes these readers. A program's own `UsageReader` may leave the method out.
+  'DirectoryReader.users is required',
+  'ReportProcess.readerOf().users is required',
   // A damaged log is cut and amended in one write.
   'Operation.entries is required',
   // The backend also judges the `Host` of a request without an origin.
