@@ -200,6 +200,7 @@ export {
   incompleteReasons,
   monthPattern,
   monthSpan,
+  signedBytesInSteps,
   statementLimits,
   statementSchema,
   statementSignedBytes,

@@ -3,6 +3,7 @@ import { canonicalize } from '../json/canonicalize.ts';
 import { licenseLimits, licenseSchema, licenseServerSchema, versionSchema } from '../license/license.ts';
 import { periodEndMs } from '../license/period.ts';
 import { licenseFilesMax } from '../license/verify-license-set.ts';
+import { allSteps } from '../steps/all-steps.ts';
 
 /** Limits of a statement. */
 export const statementLimits = {
@@ -90,8 +91,27 @@ export type Statement = z.infer<ReturnType<typeof statementSchema>>;
 
 /** The bytes that a statement's signature covers: `lic statement`, a line feed, and the other fields in RFC 8785. */
 export function statementSignedBytes(statement: Omit<Statement, 'signature'>): Uint8Array {
-  const fields = Object.entries(statement).filter(([name]) => name !== 'signature');
-  return new TextEncoder().encode(`lic statement\n${canonicalize(Object.fromEntries(fields))}`);
+  return allSteps(signedBytesInSteps(statement));
+}
+
+/** The steps of {@link statementSignedBytes}, one for each row, since a large license has thousands. */
+export function* signedBytesInSteps(statement: Omit<Statement, 'signature'>): Generator<void, Uint8Array> {
+  const fields = Object.entries<unknown>(statement).filter(([name]) => name !== 'signature');
+  const members: string[] = [];
+  for (const [name, value] of fields.sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const text = Array.isArray(value) ? yield* canonicalRows(value) : canonicalize(value);
+    members.push(`${canonicalize(name)}:${text}`);
+  }
+  return new TextEncoder().encode(`lic statement\n{${members.join(',')}}`);
+}
+
+function* canonicalRows(rows: readonly unknown[]): Generator<void, string> {
+  const texts: string[] = [];
+  for (const row of rows) {
+    texts.push(canonicalize(row));
+    yield;
+  }
+  return `[${texts.join(',')}]`;
 }
 
 /** The text of a statement's file. */

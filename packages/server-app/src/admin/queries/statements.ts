@@ -1,5 +1,5 @@
 import type { Statement } from '@lic/core';
-import { encodeBase64url, monthSpan, statementSignedBytes } from '@lic/core/internal';
+import { encodeBase64url, monthSpan, signedBytesInSteps } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { sleep } from '@lic/runtime/internal/async';
@@ -59,7 +59,7 @@ export class Statements {
       figures.licenses = [{ hash: licenseHash, ids: licenseTexts.map((text) => license.readLicense(text).id) }];
     const { publicKey: key, privateKeyPem } = options.identity;
     const unsigned = { licStatement: 1 as const, ...figures, instance, signedAt: new Date(nowMs).toISOString(), key };
-    const signature = await options.scheme.sign(privateKeyPem, statementSignedBytes(unsigned));
+    const signature = await options.scheme.sign(privateKeyPem, await inSlices(runtime, signedBytesInSteps(unsigned)));
     return { ...unsigned, signature: encodeBase64url(signature) };
   }
 
