@@ -174,7 +174,7 @@ const versionGates: readonly VersionGate[] = [
     version: policyPartsVersion,
     stage: 'decode',
     covers: ofKind('policyPart'),
-    sentence: (version) => `A policy in several parts needs ledger version ${version}.`,
+    sentence: (version) => `A policy in several parts requires ledger version ${version}.`,
   },
 ];
 
