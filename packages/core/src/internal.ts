@@ -134,6 +134,7 @@ export {
   licenseServerSchema,
   releaseSchema,
   termsSchema,
+  versionPattern,
   versionSchema,
 } from './license/license.ts';
 export { combineLicenses, licenseSetHash, licensesInForce } from './license/license-set.ts';

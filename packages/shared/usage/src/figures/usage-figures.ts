@@ -29,6 +29,8 @@ const defaultTarget = 99;
 
 /** What a summary shows of a tally. */
 export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after' | 'lists'> & {
+  /** Selects this feature, the suites and tokens that serve it, and all features that share those. */
+  readonly relatedTo?: string;
   /** Receives the model of demand of each floating pool that is listed. */
   readonly onModel?: (use: FeatureUse, model: Pick<DemandModel, 'outcomeWith'>) => void;
 };
@@ -39,13 +41,13 @@ export const needsSeries = ({ feature, detail }: FigureOptions): boolean => (fea
 /** Derives all figures of a summary. Call it once for a tally. */
 export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, terms = termsIn(tally.state)): Usage {
   const { recorded, totals } = tally;
-  const { feature, features, zone = 'UTC', detail, target = defaultTarget } = asked;
+  const { zone = 'UTC', detail, target = defaultTarget } = asked;
   const all = rowsOf(tally);
   addUnknownGrants(tally, all);
   const nameOf = joinSpellings(totals, terms.userKey);
   for (const row of all) Object.assign(row, { owners: row.owners.map(nameOf) });
   const options = { ...asked, user: asked.user && nameOf(asked.user) };
-  const names = (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
+  const names = selectedFeatures(all, asked);
   const isWanted = ({ id }: Pick<Row, 'id'>) =>
     isAbout({ feature: id.feature, ...(id.pool && { takes: id.pool }) }, names);
   const rows = all.filter((row) => (isWanted(row) || row.members.some(isWanted)) && isListed(row));
@@ -78,6 +80,17 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
     skipped: totals.skipped,
     missing: totals.missing,
   };
+}
+
+/** Undefined selects all. */
+function selectedFeatures(
+  rows: readonly Row[],
+  { feature, features, relatedTo }: FigureOptions,
+): ReadonlySet<string> | undefined {
+  if (relatedTo === undefined)
+    return (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
+  const pools = new Set([relatedTo, ...rows.flatMap(({ id }) => (id.feature === relatedTo && id.pool?.feature) || [])]);
+  return new Set([...pools, ...rows.flatMap(({ id }) => (id.pool && pools.has(id.pool.feature) ? id.feature : []))]);
 }
 
 function addPeriods(

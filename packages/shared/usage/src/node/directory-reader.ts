@@ -128,7 +128,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
       const key = userKey(user);
       const isUser = (name: string): boolean => userKey(name) === key;
       await tally(cache, {
-        ...{ span: spanOf(query), nowMs, user, people: false, series: false },
+        ...{ span: spanOf(query), nowMs, isUser, people: false, series: false },
         onEvent: (name, event) => isUser(name) && add(event),
         onSummary: async (summary) => (await summary.eventsOf(user, isUser)).forEach(add),
       });
@@ -172,8 +172,18 @@ async function newestTerms(
   const terms = termsIn(state);
   const { prices, policy = query.inForce?.policy ?? state.policy } = query;
   if (policy === state.policy && prices === undefined && terms.history.length === 0) return terms;
+  if (state.last !== undefined && !(await hasPolicy(cache.files.at(-1)!.path))) return terms;
   const afterAll = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.POSITIVE_INFINITY };
   return termsIn((await tally(cache, { span: afterAll, nowMs: 0, people: false, series: false })).state);
+}
+
+async function hasPolicy(path: string): Promise<boolean> {
+  let isFound = false;
+  await visitLines(path, (texts) => {
+    isFound = texts.some((text) => text.includes('"kind":"policy"'));
+    return !isFound;
+  });
+  return isFound;
 }
 
 /** Finished files were checked when they were summed up, so only the newest one is read. */

@@ -62,6 +62,18 @@ it('counts the tokens of all features of a pool, also in the last record', async
   expect((await estimateOf(story, { more: 6 })).outcomes).toEqual(['10: 1, 1, 0', '16: 0, 0, 0']);
 });
 
+it('estimates a token pool from the requests of all its features, whichever is asked for', async () => {
+  const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1', tokens: 5 }));
+  const story = new Story()
+    .license(0, { name: 'credits', count: 5, tokens }, { name: 'other', count: 1 })
+    .hold([1, 9], 'ann', 'mesh', { seats: 5, takes: { feature: 'credits', version: '1', count: 5 } })
+    .deny(2, 'bob', 'mesh');
+  const { pool, reader } = await estimateOf(story, {});
+  expect(pool).toEqual((await estimateOf(story, { feature: 'mesh' })).pool);
+  const { features } = await reader.summary({ nowMs: 0, relatedTo: 'cad' });
+  expect(features.map(({ feature }) => feature).sort()).toEqual(['cad', 'credits', 'mesh']);
+});
+
 it('judges the whole period by the count at its end', async () => {
   const story = full().deny(31, 'cy', 'cad').license(50, { name: 'cad', count: 9 });
   const { pool, outcomes } = await estimateOf(story, { fewer: 7 });

@@ -16,6 +16,7 @@ export function withEstimates(
     const models: Models = new Map();
     const usage = await reader.summary({
       ...{ from, to, zone, target, nowMs, inForce, isWhole: true },
+      relatedTo: query.feature,
       onModel: (use, model) => models.set(rowKey(use), model),
     });
     const estimate = new SeatEstimate(usage, query);

@@ -20,6 +20,19 @@ export async function stateAt(last: StateLink): Promise<TrackerState> {
   }
 }
 
+/** The queries of a page need the same states: those at the start of their period and of the newest file. */
+const recentMax = 3;
+const recent = new Map<string, TrackerState>();
+
+/** Like {@link stateAt}, but reads a state again only if it was not needed lately. */
+export async function recentState(last: StateLink, digest: string): Promise<TrackerState> {
+  const state = recent.get(digest) ?? (await stateAt(last));
+  recent.delete(digest);
+  recent.set(digest, state);
+  for (const oldest of [...recent.keys()].slice(0, -recentMax)) recent.delete(oldest);
+  return state;
+}
+
 /** The state before the oldest file of a record, with that file's summary. */
 export interface KeptOpening {
   readonly state: TrackerState;

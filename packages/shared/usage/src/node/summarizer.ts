@@ -94,9 +94,8 @@ export class Summarizer {
     const change = changeOf(before, this.#state);
     const changeText = JSON.stringify(change);
     const left = changeCharsLeft - changeText.length - summaryChars;
-    if (left > 0) return { stored: change, closing: sha256Hex(opening + changeText), changeCharsLeft: left };
-    const stored = this.#tracker.state;
-    const text = JSON.stringify(stored);
-    return { stored, closing: sha256Hex(text), changeCharsLeft: text.length };
+    if (left > 0) return { stored: changeText, closing: sha256Hex(opening + changeText), changeCharsLeft: left };
+    const stored = JSON.stringify(this.#tracker.state);
+    return { stored, closing: sha256Hex(stored), changeCharsLeft: stored.length };
   }
 }

@@ -12,7 +12,8 @@ import { Totals } from '../tracking/totals.ts';
 import { type InForce, initialState, stateOf, type TrackerState } from '../tracking/tracker-state.ts';
 import { shiftsOfFiles } from './file-shifts.ts';
 import { filesOf, type ReadOptions } from './record-files.ts';
-import { type KeptOpening, keptOpening, type StateLink, stateAt } from './stored-states.ts';
+import { StoredPolicies } from './stored-policies.ts';
+import { type KeptOpening, keptOpening, recentState, type StateLink, stateAt } from './stored-states.ts';
 import { Summarizer } from './summarizer.ts';
 import { digestOfFile, digestOfState, Summary, visitLines } from './summary.ts';
 import { SummaryFile } from './summary-file.ts';
@@ -70,12 +71,14 @@ export class SummaryCache {
   readonly #mayWrite: boolean;
   readonly #inForce: InForce | undefined;
   readonly #kept: KeptOpening | undefined;
+  readonly #policies: StoredPolicies;
 
   private constructor(files: readonly Listed[], mayWrite: boolean, inForce: InForce | undefined) {
     this.files = files;
     this.#folder = join(dirname(files[0]?.path ?? ''), cacheFolder);
     this.#mayWrite = mayWrite;
     this.#inForce = inForce;
+    this.#policies = new StoredPolicies(this.#folder, mayWrite);
     const [oldest] = files;
     if (oldest !== undefined && oldest.first !== 1) this.#kept = keptOpening(this.#folder, oldest.name);
   }
@@ -121,12 +124,19 @@ export class SummaryCache {
       const opening = next ?? (await this.#firstOpening(file));
       const { link } = opening;
       const found = file === this.files.at(-1) ? undefined : await this.#summaryOf(file, opening);
-      yield { ...file, opening: () => stateAt(link), summary: found?.summary };
+      yield { ...file, opening: () => this.#stateAt(opening), summary: found?.summary };
       if (found === undefined) return;
       const { summary, summarizer } = found;
       const { closing: digest, changeCharsLeft = 0 } = summary.facts;
       next = { link: await summary.closing(link), digest, changeCharsLeft, summarizer };
     }
+  }
+
+  /** Also prepares the policies that the following records will most likely need. */
+  async #stateAt({ link, digest }: Opening): Promise<TrackerState> {
+    const state = await recentState(link, digest);
+    for (const text of new Set([state.policy, this.#inForce?.policy])) await this.#policies.load(text);
+    return state;
   }
 
   /** The sum of the summaries of all files of a month, so that a year needs twelve additions, not 365. */
@@ -166,7 +176,7 @@ export class SummaryCache {
     const make = (running?: Summarizer) =>
       once(`${target} ${stamp} ${opening.digest} ${shifts}`, async () => {
         const { link, digest, changeCharsLeft } = opening;
-        const maker = running?.isAt(digest) === true ? running : new Summarizer(await stateAt(link));
+        const maker = running?.isAt(digest) === true ? running : new Summarizer(await this.#stateAt(opening));
         const made = await maker.summarize({ ...file, opening: digest, changeCharsLeft });
         const sections = file === this.files[0] ? { opening: await stateAt(link), ...made.sections } : made.sections;
         const facts = { ...made.facts, stamp, isSeeded, shifts };
@@ -259,7 +269,8 @@ export class SummaryCache {
       const isInUse =
         name.endsWith('.tmp') && newestMs - ((await stat(path).catch(() => {}))?.mtimeMs ?? 0) < unfinishedMsMax;
       if (isInUse || !/^\d{4}-\d\d/.test(name)) continue;
-      // The month's summary has the same names.
+      // A stored policy may be one of that file's, and the month's summary has the same names.
+      await this.#policies.keepNewest(0);
       for (const one of [join(this.#folder, monthOf(name)), path]) await rm(one, { force: true }).catch(() => {});
     }
   }

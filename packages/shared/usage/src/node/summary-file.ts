@@ -7,7 +7,7 @@ import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-const format = 10;
+export const format = 10;
 /** The oldest format whose states a tracker can go on from. */
 export const stateFormatMin = 7;
 /** The start of a file: the length of the header, and its checksum. */
@@ -45,14 +45,14 @@ const headerSchema = z.object({
       text: z.string().exactOptional(),
     }),
   ),
-  /** The offset after the header and the length of each section. */
-  sections: z.record(z.string(), z.tuple([z.int().min(0), z.int().min(0)])),
+  /** The offset after the header and the length of each section. A wrong one fails the section's checksum. */
+  sections: z.custom<Record<string, readonly [number, number]>>((value) => typeof value === 'object' && value !== null),
 });
 
 export type Header = z.infer<typeof headerSchema>;
 export type Facts = Omit<Header, 'format' | 'sections'>;
 
-/** Sections by name. Each is JSON, except for bytes. */
+/** Sections by name. Each is bytes, a text of JSON, or an object that is stored as JSON. */
 export type Sections = Readonly<Record<string, unknown>>;
 
 /**
@@ -60,7 +60,6 @@ export type Sections = Readonly<Record<string, unknown>>;
  * Small reads are synchronous, because a query opens hundreds of files and waiting would take longer than reading.
  */
 export class SummaryFile {
-  static #written = 0;
   readonly header: Header;
   readonly #path: string;
   readonly #bodyAt: number;
@@ -120,18 +119,25 @@ export class SummaryFile {
     const [prefix, text] = [Buffer.alloc(prefixBytes), Buffer.from(JSON.stringify(this.header))];
     prefix.writeUInt32LE(text.length, 0);
     prefix.writeUInt32LE(crc32(text), 4);
-    // Several processes may write the same summary.
-    const draft = `${this.#path}.${process.pid}-${++SummaryFile.#written}.tmp`;
-    try {
-      await mkdir(dirname(this.#path), { recursive: true, mode: 0o700 });
-      await replaceFileWith(this.#path, { runtime, draft, mode: 0o600, syncsDirectory: false }, (file) =>
-        file.writeFile(Buffer.concat([prefix, text, this.#body ?? Buffer.alloc(0)])),
-      );
-      return new SummaryFile(this.#path, this.header, prefixBytes + text.length);
-    } catch {
-      // The disk is full or read-only. Queries are then slower, and still right.
-      return this;
-    }
+    const isSaved = await writeCacheFile(this.#path, Buffer.concat([prefix, text, this.#body ?? Buffer.alloc(0)]));
+    return isSaved ? new SummaryFile(this.#path, this.header, prefixBytes + text.length) : this;
+  }
+}
+
+let drafts = 0;
+
+/** Returns false if the disk is full or read-only. Queries are then slower, and still right. */
+export async function writeCacheFile(path: string, content: Buffer): Promise<boolean> {
+  // Several processes may write the same file.
+  const draft = `${path}.${process.pid}-${++drafts}.tmp`;
+  try {
+    await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+    await replaceFileWith(path, { runtime, draft, mode: 0o600, syncsDirectory: false }, (file) =>
+      file.writeFile(content),
+    );
+    return true;
+  } catch {
+    return false;
   }
 }
 
@@ -140,14 +146,15 @@ function packed(content: Sections, start: number): { readonly sections: Header['
   const sections: Header['sections'] = {};
   let at = start;
   const parts = Object.entries(content).map(([name, value]) => {
-    const part =
-      value instanceof Uint8Array ? gzipSync(value, { level: 0 }) : gzipSync(JSON.stringify(value), { level: 1 });
+    const part = value instanceof Uint8Array ? gzipSync(value, { level: 0 }) : gzipSync(jsonOf(value), { level: 1 });
     sections[name] = [at, part.length];
     at += part.length;
     return part;
   });
   return { sections, body: Buffer.concat(parts) };
 }
+
+const jsonOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
 
 /** This program wrote the section, in the format that the header states, and its checksum has been verified. */
 export const jsonIn = <Value>(section: Buffer | undefined): Value | undefined =>

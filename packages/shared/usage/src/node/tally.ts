@@ -4,7 +4,7 @@ import type { EventListener } from '../tracking/books.ts';
 import { Names, type WantedNames } from '../tracking/names.ts';
 import { rowKey } from '../tracking/terms.ts';
 import { Totals } from '../tracking/totals.ts';
-import { quarterMs, type Tally, Tracker } from '../tracking/tracker.ts';
+import { quarterMs, type Tally, Tracker, type TrackerOptions } from '../tracking/tracker.ts';
 import type { TrackerState } from '../tracking/tracker-state.ts';
 import { type Parts, type Summary, track } from './summary.ts';
 import { monthOf, type SummaryCache } from './summary-cache.ts';
@@ -15,6 +15,7 @@ export interface TallyOptions extends Parts, WantedNames {
   /** Summaries have quarter hours. For any other resolution the records are read. */
   readonly bucketMs?: number;
   readonly onEvent?: EventListener;
+  readonly isUser?: TrackerOptions['isUser'];
   /** Takes the summaries of the files that are wholly in the time, instead of the totals. */
   readonly onSummary?: (summary: Summary) => Promise<void>;
 }
@@ -24,7 +25,7 @@ export interface TallyOptions extends Parts, WantedNames {
  * file in which it begins, and from the one in which it ends.
  */
 export async function tally(cache: SummaryCache, options: TallyOptions): Promise<Tally> {
-  const { span, nowMs, bucketMs = quarterMs, onEvent, onSummary } = options;
+  const { span, nowMs, bucketMs = quarterMs, onEvent, isUser, onSummary } = options;
   const totals = new Totals(span.fromMs, new Names(options));
   const isWithoutPeople = !options.people && onEvent === undefined;
   let firstMs: number | undefined;
@@ -55,7 +56,7 @@ export async function tally(cache: SummaryCache, options: TallyOptions): Promise
     }
     await addRun('');
     const state = await opening();
-    const tracker = new Tracker({ span, totals, state, bucketMs, isWithoutPeople, onEvent });
+    const tracker = new Tracker({ span, totals, state, bucketMs, isWithoutPeople, isUser, onEvent });
     await track(path, tracker, new Timeline(shifts, state.last));
     if (summary === undefined || tracker.isPast) return tracker.end(nowMs, firstMs);
     tracker.pause();

@@ -12,7 +12,7 @@ export interface RecordContext {
 
 /** The parameters of `GET /api/v1/usage`, and the time up to which the record is known to be complete. */
 export type SummaryQuery = Omit<Query<'usageSummary'>, 'verb'> &
-  Pick<FigureOptions, 'onModel'> &
+  Pick<FigureOptions, 'onModel' | 'relatedTo'> &
   RecordContext & {
     readonly nowMs: number;
     /** Returns all rows. Otherwise a large summary is split into pages. */

@@ -39,7 +39,7 @@ export class SeatEstimate {
   /** Says which pool a wait or a denial counts for, as in the summary. */
   readonly #gauges = new Gauges([]);
 
-  /** @param usage The summary of all features in the period. */
+  /** @param usage The summary of the period, with at least the features that share a pool with the one asked for. */
   constructor({ from, to, features }: Usage, asked: Asked) {
     const span = { fromMs: Date.parse(from ?? ''), toMs: Date.parse(to ?? '') };
     const own = features.filter(({ feature }) => feature === asked.feature);

@@ -24,6 +24,8 @@ export class Books {
   /** Both are undefined before the time of the report, and if the report needs nothing about people. */
   totals: Totals | undefined;
   onEvent: EventListener | undefined;
+  /** Selects the people who are counted; by default all. */
+  isUser: ((user: string) => boolean) | undefined;
   /** Since the start of the record. */
   lost: LostTime;
 
@@ -60,7 +62,7 @@ export class Books {
 
   personOf(gauge: Gauge, user: string, project = ''): Person | undefined {
     const { totals } = this;
-    if (totals === undefined) return undefined;
+    if (totals === undefined || this.isUser?.(user) === false) return undefined;
     const find = (row?: RowTotals) => totals.person({ user, project, groups: this.#policy?.groupsOf(user) ?? [] }, row);
     if (gauge.pool.terms.isNamed === true && gauge.totals !== undefined) {
       gauge.totals.isNamed = true;

@@ -1,7 +1,7 @@
 import { compareVersions, type Period, parseLicense, type SeatTimeline, seatTimelines } from '@lic/core';
-import { licensesInForce, poolKey, unpackFeatures, versionSchema } from '@lic/core/internal';
+import { licensesInForce, poolKey, unpackFeatures, versionPattern } from '@lic/core/internal';
 import type { FeatureKind } from '@lic/protocol/api';
-import { lastResult } from '../records/last-result.ts';
+import { RecentResults } from '../records/recent-results.ts';
 import { entryOf } from '../records/seat-records.ts';
 
 /** A feature and version. */
@@ -35,7 +35,8 @@ export interface LicensedRow {
   readonly timeline: SeatTimeline;
 }
 
-export const isVersion = (text: string | undefined): text is string => versionSchema.safeParse(text).success;
+export const isVersion = (text: string | undefined): text is string =>
+  typeof text === 'string' && versionPattern.test(text);
 
 const keyOf = ({ feature, version }: Versioned): string =>
   isVersion(version) ? poolKey(feature, version) : `${feature} ${version}`;
@@ -44,7 +45,7 @@ const keyOf = ({ feature, version }: Versioned): string =>
 export const rowKey = (id: RowId): string => (id.pool === undefined ? keyOf(id) : `${keyOf(id)} in ${keyOf(id.pool)}`);
 
 /** The rows of signed license files, each pool before the features that it serves. None if a file can't be read. */
-export const licensedRows = lastResult((files: readonly string[]): readonly LicensedRow[] => {
+export const licensedRows = new RecentResults((files: readonly string[]): readonly LicensedRow[] => {
   const licenses = files.map((file) => parseLicense(file));
   const entries = licensesInForce(licenses).flatMap(({ features }) => unpackFeatures(features));
   const byPool = new Map(entries.toReversed().map((entry) => [poolKey(entry.name, entry.version), entry]));
@@ -71,7 +72,7 @@ export const licensedRows = lastResult((files: readonly string[]): readonly Lice
     );
     return [{ id: pool, terms, timeline }, ...covered];
   });
-});
+}).of;
 
 /** Finds the row that a row's use counts for: the lowest licensed one that serves it, and is metered as `per`. */
 export function servingRows(

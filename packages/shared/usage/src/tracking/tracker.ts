@@ -27,6 +27,8 @@ export interface TrackerOptions {
   readonly bucketMs?: number | undefined;
   /** Counts only the figures of pools, which is faster. */
   readonly isWithoutPeople?: boolean;
+  /** Counts only these people, which is faster. The figures of pools are still everybody's. */
+  readonly isUser?: ((user: string) => boolean) | undefined;
   /** The totals will be added to those of the time before `state`, so they need no rows for idle features. */
   readonly isContinuation?: boolean;
   readonly onEvent?: EventListener | undefined;
@@ -203,14 +205,14 @@ export class Tracker {
 
   /** Begins to count. */
   #open(): void {
-    const { span, totals, bucketMs = quarterMs, isWithoutPeople, onEvent } = this.#options;
+    const { span, totals, bucketMs = quarterMs, isWithoutPeople, isUser, onEvent } = this.#options;
     this.#isOpen = true;
     const atMs = Math.max(span.fromMs, this.#atMs ?? span.fromMs);
     const { gauges } = this.#books;
     gauges.followTo(atMs);
     gauges.open({ totals, fromMs: atMs, bucketMs }, this.#areCountsNoted ? gauges.busy : gauges.all);
     this.#areCountsNoted = true;
-    if (!isWithoutPeople) Object.assign(this.#books, { totals, onEvent });
+    if (!isWithoutPeople) Object.assign(this.#books, { totals, isUser, onEvent });
     this.#seats.settle(atMs);
   }
 
