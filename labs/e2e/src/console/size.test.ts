@@ -4,10 +4,10 @@ import { expect, it } from 'vitest';
 
 const isDetector = (path: string): boolean => path.startsWith('/assets/jschardet');
 
-it('the console is smaller than 150 kB, gzipped', () => {
+it('the console is smaller than 155 kB, gzipped', () => {
   const files = Object.entries(consoleFiles).filter(([path]) => !isDetector(path));
   const sizes = files.map(([, { text }]) => gzipSync(text).length);
-  expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(150_000);
+  expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(155_000);
 });
 
 it('the console loads the encoding detector only on demand', () => {

@@ -1,4 +1,5 @@
 import { LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import { expect, it } from 'vitest';
 import { revoke, revokedAtOnceMax, roundedUpText } from './grant-verbs.ts';
 import type { VerbContext } from './verbs.ts';
@@ -13,7 +14,8 @@ it('revokes many grants in batches, also after a batch whose grants have all end
   const commit = async (command: { grants: string[] }) => {
     if (batches.push(command.grants) === 2) throw new LicError('UNKNOWN_GRANT', 'None of these grants exists.');
   };
-  const context = { commit, ledger: { grant: () => ({}) }, freeInMs: () => 0 } as unknown as VerbContext;
+  const ledger = { grant: () => ({}) };
+  const context = { runtime, adminHooks: {}, commit, ledger, freeInMs: () => 0 } as unknown as VerbContext;
   await revoke(context, { verb: 'revoke', grants, reason: 'test' }, 'ann');
   expect(batches.map(({ length }) => length)).toEqual([revokedAtOnceMax, revokedAtOnceMax, 1]);
   expect(batches.flat()).toEqual(grants);
