@@ -290,6 +290,7 @@ export const importOrder = {
   'packages/server-app/src/sessions': ['table', ['holds', 'queue'], 'crashes', 'requests', ['replies', 'borrows']],
   'packages/server-app/src/observe': ['watchers', ['status', 'alerts', 'metrics']],
   'packages/server-app/src/admin': [
+    'paging',
     'policy',
     ['audit', 'backup', 'directory'],
     'access',

@@ -1,5 +1,5 @@
 import type { PersonalKeyView } from '@lic/core';
-import { rowsPerStep } from '../admin/queries/search.ts';
+import { rowsPerStep } from '../admin/paging/search.ts';
 
 /** The personal keys that one answer lists. A caller that knows no pages gets all keys that an older ledger allows. */
 export const keysPerPageMax = 10_000;

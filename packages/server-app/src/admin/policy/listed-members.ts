@@ -1,5 +1,5 @@
 import type { GroupChange } from '@lic/core/internal';
-import { fairShare } from '../queries/fair-share.ts';
+import { fairShare } from '../paging/fair-share.ts';
 
 /** The names that a preview lists of those who join or leave, in all groups together. */
 export const listedMembersMax = 20_000;

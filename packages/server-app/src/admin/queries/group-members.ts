@@ -1,7 +1,7 @@
 import type { Ledger, PolicyDocument } from '@lic/core';
 import { foldCase, NameTable, UserNames } from '@lic/core/internal';
 import type { DirectoryMember } from '@lic/interfaces';
-import { rowsPerStep } from './search.ts';
+import { rowsPerStep } from '../paging/search.ts';
 
 /** A group of the policy, with the members that the policy lists and those that the directory has. */
 export interface Group {

@@ -2,7 +2,7 @@ import type { PolicyDocument, PolicyRule } from '@lic/core';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import type { Query } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
-import { fairShare } from './fair-share.ts';
+import { fairShare } from '../paging/fair-share.ts';
 import { groupPage, groupPageLimits } from './group-page.ts';
 import { rulePage } from './rule-page.ts';
 

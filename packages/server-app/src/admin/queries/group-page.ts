@@ -2,9 +2,9 @@ import type { Ledger, PolicyDocument, PolicyRule } from '@lic/core';
 import { type DirectoryViews, groupFields, groupKinds, ruleText } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/internal/api';
-import { fairShare } from './fair-share.ts';
+import { fairShare } from '../paging/fair-share.ts';
+import { mapInSteps, rowsPerStep, search, wordsOf } from '../paging/search.ts';
 import { type Group, holdingsOf, type Member, membersOf } from './group-members.ts';
-import { mapInSteps, rowsPerStep, search, wordsOf } from './search.ts';
 
 /** What all groups of one page list together. A group may have a whole company. */
 export const groupPageLimits = { membersMax: 5_000, holdsMax: 20_000, rulesMax: 5_000 } as const;

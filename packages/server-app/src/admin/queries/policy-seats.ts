@@ -2,7 +2,7 @@ import type { Ledger } from '@lic/core';
 import type { PoolViews } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { mapInSteps } from './search.ts';
+import { mapInSteps } from '../paging/search.ts';
 
 /**
  * Answers `policySeats`. The numbers would confirm a guess at a name, so users and projects count only for a caller who

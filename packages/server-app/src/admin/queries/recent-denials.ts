@@ -2,7 +2,8 @@ import type { Denial, DeniedRequest, Ledger, LedgerResult } from '@lic/core';
 import { denialCodes, holderDetailsOf, wordedDenial } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/internal/api';
-import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
+import { mapInSteps, search } from '../paging/search.ts';
+import { type Reader, requestsFor } from './request-filters.ts';
 
 /** Different denials that are remembered. The usage record has all, but without their rules. */
 export const recentDenialsMax = 1_000;

@@ -16,8 +16,8 @@ import {
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { activeMembers } from '../directory/group-update.ts';
+import { filterInSteps, mapInSteps } from '../paging/search.ts';
 import { kept } from './kept.ts';
-import { filterInSteps, mapInSteps } from './search.ts';
 
 /** Eight hours. */
 const history = { steps: 96, stepMs: 5 * 60_000 } as const;

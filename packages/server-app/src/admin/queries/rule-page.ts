@@ -2,7 +2,7 @@ import type { Ledger } from '@lic/core';
 import { ruleText } from '@lic/core/internal';
 import type { Query } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { search } from './search.ts';
+import { search } from '../paging/search.ts';
 
 /** The rules of the policy in force, in the order of their lines. */
 export function* rulePage(ledger: Pick<Ledger, 'policy'>, query: Query<'rules'>): Generator<void, VerbResult<'rules'>> {

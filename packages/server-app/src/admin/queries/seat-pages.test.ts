@@ -3,7 +3,7 @@ import { LedgerFixture } from '@lic/core/internal/testing';
 import type { Query } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { publicAnswer } from './public-answers.ts';
-import type { Reader } from './search.ts';
+import type { Reader } from './request-filters.ts';
 import { type GrantSources, grantPage } from './seat-pages.ts';
 
 const grant = (id: string, state: GrantView['state'] = 'active'): GrantView => ({

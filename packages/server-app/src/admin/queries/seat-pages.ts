@@ -5,8 +5,9 @@ import type { Query } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
 import type { GrantPage } from '@lic/protocol/internal/api';
 import { grantInReport } from '../../observe/status/report-rows.ts';
+import { mapInSteps, search } from '../paging/search.ts';
 import type { KnownActivity } from './leader-activity.ts';
-import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
+import { type Reader, requestsFor } from './request-filters.ts';
 
 /** Grants are listed part by part, and by their number within each part. A cursor names both. */
 const parts = { active: 0, ending: 0, lingering: 1, borrowed: 2 } as const;

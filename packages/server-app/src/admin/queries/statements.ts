@@ -6,7 +6,7 @@ import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
-import { filterInSteps } from './search.ts';
+import { filterInSteps } from '../paging/search.ts';
 
 /** How long the leader may take to confirm its newest record, and this server to apply it, ms. */
 const confirmMs = 3_000;

@@ -3,8 +3,9 @@ import { type DirectoryViews, foldCase, hasPermission, hasWildcard } from '@lic/
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/internal/api';
 import { activeMembers } from '../directory/group-update.ts';
+import { mapInSteps, rowsPerStep, search } from '../paging/search.ts';
 import { spellingsOf, userKeyIn } from '../verbs/same-user.ts';
-import { mapInSteps, type Reader, rowsPerStep, search } from './search.ts';
+import type { Reader } from './request-filters.ts';
 import { queueEntries } from './seat-pages.ts';
 
 /** Hosts that are listed for one user. */

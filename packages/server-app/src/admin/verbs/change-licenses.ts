@@ -12,8 +12,8 @@ import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
+import { mapInSteps } from '../paging/search.ts';
 import { policyEffects } from '../policy/policy-effects.ts';
-import { mapInSteps } from '../queries/search.ts';
 import { inheritedDrain } from './inherited-drain.ts';
 import type { OutcomeOf, VerbContext } from './verbs.ts';
 

@@ -4,7 +4,7 @@ import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import { queryLimits } from '@lic/protocol/internal';
 import { inQuerySlices } from '../../options/query-slices.ts';
-import { search } from '../queries/search.ts';
+import { search } from '../paging/search.ts';
 import { spellingsOf, userKeyIn } from './same-user.ts';
 import type { OutcomeOf, Verb } from './verbs.ts';
 
