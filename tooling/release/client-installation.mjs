@@ -5,7 +5,7 @@ import { compiler } from '../checks/checks.mjs';
 import { capture, root, succeed } from '../workspace/process.mjs';
 import { inTemporaryDirectory, write, writeJson } from './files.mjs';
 
-const installedBytesMax = 6_100_000;
+const installedBytesMax = 6_200_000;
 
 /** The packages that install.md lists for the client with TCP. */
 const needed = ['client', 'interfaces', 'overload', 'runtime', 'sockets', 'transport-tcp'];

@@ -56,7 +56,7 @@ export async function groupsNamed(source: Source, name: string, signal: AbortSig
   const { rows } = await source.get('groups', { name }, signal);
   // Only servers that have pages of members send `holders`.
   return Promise.all(
-    rows.map((group) => (group.holders === undefined ? group : withAllMembers(source, group, signal))),
+    rows.map(async (group) => (group.holders === undefined ? group : withAllMembers(source, group, signal))),
   );
 }
 

@@ -41,7 +41,7 @@ export class PagedSummary {
 
   /** Counts from 0. */
   has(number: number): boolean {
-    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1)!)) this.#addPage();
+    while (this.#starts.length <= number && this.#isUnfinished(this.#starts.at(-1))) this.#addPage();
     return number === 0 || this.#isUnfinished(this.#starts[number]);
   }
 
