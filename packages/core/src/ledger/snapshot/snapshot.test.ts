@@ -93,6 +93,20 @@ describe('a snapshot', () => {
     expect(shown(fixture.ledger)).not.toEqual(frozen);
   });
 
+  it('continues the denial of checkouts that a smaller license cannot serve', { tags: 'slow' }, async () => {
+    const fixture = new LedgerFixture([{ name: 'cad', count: 2 }]);
+    fixture.client('holder').take('cad', { count: 2 });
+    for (let at = 0; at <= ledgerLimits.endsPerCommandMax; at++)
+      fixture.client(`c${at}`).checkout('cad', { count: 2, waitMs: 60_000 });
+    fixture.install([{ name: 'cad', count: 1 }]);
+    const copy = empty();
+    await copy.restore(fixture.ledger.snapshot());
+    expect(copy.summary().queued).toBe(1);
+    const result = fixture.run({ kind: 'tick' });
+    expect(copy.apply(fixture.index, fixture.log.at(-1)!)).toEqual(result);
+    expect(copy.summary().queued).toBe(0);
+  });
+
   it('works for an uninitialized ledger', async () => {
     const copy = empty();
     await copy.restore(empty().snapshot());
