@@ -6,7 +6,7 @@ import {
   type Match,
   partAround,
   partAt,
-  partChars,
+  partBefore,
   shownText,
   type TextPart,
   withTyped,
@@ -54,8 +54,8 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
     setChosen(changed);
     onEdit(changed.text);
   };
-  const turnTo = (offset: number): void => {
-    setChosen(partAt(text, offset));
+  const turnTo = (other: TextPart): void => {
+    setChosen(other);
     field.current?.scrollTo(0, 0);
   };
   const find = (wanted: string): boolean => {
@@ -94,16 +94,17 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
 
 interface PartControlsProps {
   readonly part: TextPart;
-  readonly onTurn: (offset: number) => void;
+  readonly onTurn: (part: TextPart) => void;
   /** Returns whether there is a match. */
   readonly onFind: (wanted: string) => boolean;
 }
 
-function PartControls({ part: { text, start, end }, onTurn, onFind }: PartControlsProps) {
+function PartControls({ part, onTurn, onFind }: PartControlsProps) {
+  const { text, start, end } = part;
   const [wanted, setWanted] = useState('');
   const [missing, setMissing] = useState<string>();
-  const turn = (label: string, isPossible: boolean, offset: number) => (
-    <button type="button" aria-disabled={!isPossible} onClick={() => isPossible && onTurn(offset)}>
+  const turn = (label: string, isPossible: boolean, other: () => TextPart) => (
+    <button type="button" aria-disabled={!isPossible} onClick={() => isPossible && onTurn(other())}>
       {label}
     </button>
   );
@@ -113,8 +114,8 @@ function PartControls({ part: { text, start, end }, onTurn, onFind }: PartContro
   };
   return (
     <form class="row part-controls" onSubmit={submit}>
-      {turn('Earlier lines', start > 0, start - partChars)}
-      {turn('Later lines', end < text.length, end + 1)}
+      {turn('Earlier lines', start > 0, () => partBefore(part))}
+      {turn('Later lines', end < text.length, () => partAt(text, end + 1))}
       <input
         type="text"
         aria-label="Text or line number to find"

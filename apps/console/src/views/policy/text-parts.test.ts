@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findIn, lineAt, partAround, partAt, partChars, shownText, withTyped } from './text-parts.ts';
+import { findIn, lineAt, partAround, partAt, partBefore, partChars, shownText, withTyped } from './text-parts.ts';
 
 const long = `${Array.from({ length: 12_000 }, (_, at) => `  - user${at + 1}`).join('\n')}\n`;
 
@@ -13,7 +13,12 @@ it('shows each line of a long text in one of its short parts', () => {
   while (parts.at(-1)!.end < long.length) parts.push(partAt(long, parts.at(-1)!.end + 1));
   expect(parts.map(shownText).join('\n') === long).toBe(true);
   expect(Math.max(...parts.map((part) => shownText(part).length))).toBeLessThan(partChars + 20);
-  expect(partAt(long, parts[2]!.start - partChars).end + 1).toBeGreaterThanOrEqual(parts[2]!.start);
+});
+
+it('skips no line on the way back, although the previous part begins with a long line', () => {
+  const text = `${'x'.repeat(partChars)}\n${long}`;
+  const part = partAt(text, 1.5 * partChars);
+  expect(partBefore(part)).toEqual({ text, start: 0, end: part.start - 1 });
 });
 
 it('changes only the lines of the part, and splits a long paste', () => {

@@ -21,6 +21,12 @@ export function partAt(text: string, offset: number): TextPart {
   return { text, start, end: isLast ? text.length : lineEnd };
 }
 
+/** The previous part. It reaches at least to this one, although it begins with a whole line. */
+export function partBefore({ text, start }: TextPart): TextPart {
+  const earlier = partAt(text, start - partChars);
+  return { ...earlier, end: Math.max(earlier.end, start - 1) };
+}
+
 export const shownText = ({ text, start, end }: TextPart): string => text.slice(start, end);
 
 /** Replaces the lines of a part. It keeps its bounds, so that the cursor stays, unless a paste has made it too long. */
