@@ -26,6 +26,8 @@ export function followAuthor(): void {
   author.subscribe(keptAuthor.write);
   // A page can't tell whether it is reloaded or closed, and closing it loses the draft on any view.
   effect(() => (drafts.own.value.policy !== undefined && !isSigningIn.value ? warnBeforeLeaving() : undefined));
+  // A sign-in leaves the page too.
+  effect(() => (drafts.unstored.value.length > 0 ? warnBeforeLeaving() : undefined));
 }
 
 /** Whether the secret that has worked in this tab is now refused, for no reason that another server would lack. */

@@ -20,7 +20,8 @@ export interface OwnDrafts {
 
 interface StoredText {
   read(): string | undefined;
-  write(value: string | undefined): void;
+  /** Returns false if the storage is full or disabled. */
+  write(value: string | undefined): boolean;
 }
 
 /** Keeps the drafts of each person who has used this tab, and shows only those of the present author. */
@@ -31,6 +32,9 @@ export class Drafts {
     const name = this.author.value;
     return name === undefined ? {} : (this.#edited.value.get(name) ?? this.#read(name));
   });
+
+  /** The authors whose policy draft is not in the storage, so that leaving the page loses it. */
+  readonly unstored = signal<readonly string[]>([]);
 
   readonly #storageOf: (author: string) => StoredText;
   /** The storage may be full or disabled, so it is only a copy. */
@@ -53,7 +57,9 @@ export class Drafts {
   #replace(drafts: OwnDrafts, text: string | undefined): void {
     const name = this.author.peek();
     if (name === undefined) return;
-    this.#storageOf(name).write(text);
+    const isStored = this.#storageOf(name).write(text);
+    const others = this.unstored.peek().filter((other) => other !== name);
+    this.unstored.value = isStored || drafts.policy === undefined ? others : [...others, name];
     this.#edited.value = new Map(this.#edited.peek()).set(name, drafts);
   }
 

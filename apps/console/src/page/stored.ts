@@ -3,12 +3,15 @@ export function stored(area: 'sessionStorage' | 'localStorage', key: string) {
   const storage = storageOf(area);
   return {
     read: (): string | undefined => storage?.getItem(key) ?? undefined,
-    write(value: string | undefined): void {
+    /** Returns whether the storage has the value now. */
+    write(value: string | undefined): boolean {
       try {
         if (value === undefined) storage?.removeItem(key);
         else storage?.setItem(key, value);
+        return storage !== undefined;
       } catch {
         // The page still has the value until it is reloaded.
+        return false;
       }
     },
   };

@@ -7,8 +7,17 @@ const draftOf = (text: string, baseText: string | null = 'policy: 1\n'): PolicyD
   base: { text: baseText } as PolicyDraft['base'],
 });
 
+const storedCharsMax = 1_000;
+
 function openTab(storage: Map<string, string | undefined>, author: string): Drafts {
-  const drafts = new Drafts((name) => ({ read: () => storage.get(name), write: (text) => storage.set(name, text) }));
+  const drafts = new Drafts((name) => ({
+    read: () => storage.get(name),
+    write(text) {
+      const fits = (text?.length ?? 0) <= storedCharsMax;
+      if (fits) storage.set(name, text);
+      return fits;
+    },
+  }));
   drafts.author.value = author;
   return drafts;
 }
@@ -48,4 +57,16 @@ it('only its author gets a draft, also after a reload, and erases only that one'
   drafts.erase();
   expect([drafts.own.value, storage.get('ben')]).toEqual([{}, undefined]);
   expect(openTab(storage, 'ann').own.value.policy?.text).toBe('by ann');
+});
+
+it('keeps a draft that does not fit the storage, and says whose it is until it is gone', () => {
+  const drafts = openTab(new Map(), 'ann');
+  const long = '#'.repeat(storedCharsMax);
+  drafts.change(afterEdit(draftOf(long)));
+  drafts.author.value = 'ben';
+  drafts.change(afterEdit(draftOf('by ben')));
+  drafts.author.value = 'ann';
+  expect([drafts.own.value.policy?.text, drafts.unstored.value]).toEqual([long, ['ann']]);
+  drafts.change(afterDiscard(drafts.own.value));
+  expect(drafts.unstored.value).toEqual([]);
 });

@@ -5,6 +5,7 @@ import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import type { OwnDrafts } from '../../page/drafts.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
+import { Callout } from '../../parts/blocks.tsx';
 import { type Action, askToConfirm, send } from '../../parts/confirmation.tsx';
 import { Failure, Loaded } from '../../parts/loaded.tsx';
 import { PolicyConflict } from './policy-conflict.tsx';
@@ -90,6 +91,11 @@ function PolicyForm({ current }: { readonly current: ActivePolicy }) {
             </button>
           )}
         </div>
+        {drafts.unstored.value.some((author) => author === drafts.author.value) && (
+          <Callout tone="warning">
+            <b>The browser can't store this draft.</b> If you reload the page or sign in again, you lose it.
+          </Callout>
+        )}
         {hasConflict && <PolicyConflict before={base.text ?? ''} after={activeText ?? ''} onMerged={rebase} />}
         {issues ? (
           <Issues tone="critical" title="This policy would be rejected." issues={issues} />
