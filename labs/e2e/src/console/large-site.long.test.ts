@@ -40,6 +40,8 @@ describe.skipIf(needsChromium !== '')(`the console of a large site${needsChromiu
     const loadsBefore = loads();
     await tab.page.getByLabel('Text or line number to find').fill('member7777');
     await tab.button('Find next').click();
+    // It finds the same match again, and must not replace it.
+    await tab.page.keyboard.press('Enter');
     await tab.page.keyboard.type('ann');
     await site.client('bob').checkout('f0');
     await tab.confirm('Apply the policy');

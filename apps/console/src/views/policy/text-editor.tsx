@@ -25,7 +25,7 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
   // A text field does the same, and its offsets must be those of the text.
   const text = useMemo(() => given.replaceAll(/\r\n?/g, '\n'), [given]);
   const [chosen, setChosen] = useState(() => partAt(text, 0));
-  const [match, setMatch] = useState<Match>();
+  const [match, setMatch] = useState<Match & { readonly wanted: string }>();
   const part = chosen.text === text ? chosen : partAt(text, chosen.start);
   const gutter = useRef<HTMLPreElement>(null);
   const field = useRef<HTMLTextAreaElement>(null);
@@ -62,8 +62,16 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
     const found = findIn(text, wanted, match?.end ?? part.start);
     if (found === undefined) return false;
     if (found.start < part.start || found.end > part.end) setChosen(partAround(text, found));
-    setMatch(found);
+    setMatch({ ...found, wanted });
     return true;
+  };
+  // A search moves the focus to its match, which a second Enter would replace with a line break.
+  const findAgain = (event: KeyboardEvent): void => {
+    if (event.key !== 'Enter' || match === undefined || field.current === null) return;
+    const [start, end] = [part.start + field.current.selectionStart, part.start + field.current.selectionEnd];
+    if (start === end || start !== match.start || end !== match.end) return;
+    event.preventDefault();
+    find(match.wanted);
   };
   const isSplit = part.start > 0 || part.end < text.length;
   return (
@@ -80,6 +88,7 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
           autocapitalize="off"
           value={shownText(part)}
           onInput={(event) => type(event.currentTarget.value)}
+          onKeyDown={findAgain}
           onScroll={(event) => gutter.current?.scrollTo(0, event.currentTarget.scrollTop)}
         />
       </div>
