@@ -132,9 +132,6 @@ export const policyPartsVersion = 16;
 /** The limits on personal keys are those that a large customer needs. */
 export const manyKeysVersion = 16;
 
-/** From this version on, a change of named seats examines no other queue that was empty when the pools were fitted. */
-export const narrowSweepsVersion = 16;
-
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 

@@ -163,8 +163,6 @@ class SnapshotReader {
     }
     if (state.hash() !== this.#hash)
       throw new RangeError('the records have another hash than the one written with them');
-    // The snapshot may have been taken between two steps of a sweep.
-    for (const queue of state.queued) queue.mayHaveStranded = true;
     state.isSweepDue = isSweepLeft(state);
     // The last command before the snapshot has served all queued checkouts that need no seat.
     state.isRescanDue = false;

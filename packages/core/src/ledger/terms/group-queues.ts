@@ -1,4 +1,3 @@
-import { narrowSweepsVersion } from '../contract/ledger-versions.ts';
 import { entriesOf, fileEntry, newQueue } from '../pools/pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { compareQueued, type Queue } from '../state/records.ts';
@@ -15,8 +14,6 @@ export function formQueues(state: LedgerState): void {
   for (const feature of state.features.values()) {
     const name = firstOf(feature.name);
     const queue = queues.get(name) ?? newQueue(name);
-    // The caller marks the queues that have entries. Marking the others makes a later sweep of one feature read them all.
-    queue.mayHaveStranded = state.version < narrowSweepsVersion;
     queues.set(name, queue);
     feature.queue = queue;
   }
