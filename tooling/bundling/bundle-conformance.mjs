@@ -19,7 +19,7 @@ export const bundleConformance = async () => {
     conditions: ['@lic/source', 'module'],
     external: ['esbuild'],
     // Some dependencies are CommonJS and call `require` for Node's own modules.
-    banner: { js: "import { createRequire as from } from 'node:module';\nconst require = from(import.meta.url);" },
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     logLevel: 'error',
   });
 };

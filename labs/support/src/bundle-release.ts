@@ -57,7 +57,7 @@ async function bundleModules(server: string, directory: string, entryPoints: str
     target: 'node20',
     conditions: ['@lic/source', 'module'],
     // Some dependencies are CommonJS and call `require` for Node's own modules.
-    banner: { js: "import { createRequire as from } from 'node:module';\nconst require = from(import.meta.url);" },
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
     logLevel: 'error',
   });
 }

@@ -76,7 +76,7 @@ async function buildWorker(directory: string): Promise<void> {
     format: 'esm',
     conditions: ['@lic/source', 'module'],
     target: 'node20',
-    banner: { js: "import { createRequire as from } from 'node:module';\nconst require = from(import.meta.url);" },
+    banner: { js: "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);" },
   });
   await chmod(directory, 0o755);
 }
