@@ -342,8 +342,10 @@ static bool present_token(const struct borrowing *borrowing, const char *token) 
   if (sent == NULL) return fail_without_memory(borrowing->error);
   if (!fits_message(sent)) remove_licenses(sent);
   bool is_presented = false;
-  if (fits_message(sent)) is_presented = lender_ask(borrowing, token, present_there, sent);
-  else fail(borrowing->error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
+  if (fits_message(sent))
+    is_presented = lender_ask(borrowing, token, present_there, sent);
+  else
+    fail(borrowing->error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
   free(sent);
   return is_presented;
 }
