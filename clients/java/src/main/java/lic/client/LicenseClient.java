@@ -320,8 +320,7 @@ public final class LicenseClient implements AutoCloseable {
     Borrowing borrowing = borrowing(file);
     String token = borrowing.tokenToPresent();
     String sent = Borrowing.presentable(token);
-    sources.askLender(
-        () -> Call.present(sent, options.controlWaitMs()), borrowing.serverOf(token));
+    sources.askLender(() -> Call.present(sent, options.controlWaitMs()), borrowing.serverOf(token));
   }
 
   /**
