@@ -39,7 +39,9 @@ it('accepts a rule for a feature that has expired, with a remark on its line', a
   expect(reviewed).toMatchObject({ errors: [], remarks: [{ line: 4 }] });
 });
 
-it('refuses a policy that no log entry can hold, and takes the same users as a group', { tags: 'slow' }, async () => {
+it('refuses a policy that no log entry can hold while an upgrade is held, and takes the same users as a group', {
+  tags: 'slow',
+}, async () => {
   const name = 'f'.repeat(64);
   const users = Array.from({ length: 11_000 }, (_, at) => `u${at}`);
   const check = (rules: string, members = '') =>
@@ -47,6 +49,6 @@ it('refuses a policy that no log entry can hold, and takes the same users as a g
       text: `policy: 1\ngroups: {g: [${members}]}\nfeatures: {${name}: {exclude: [${rules}]}}`,
       features: [{ name, version: '1.0', count: 1 }],
     });
-  await expect(check(users.map((user) => `user: ${user}`).join())).rejects.toThrow('with rules for groups');
+  await expect(check(users.map((user) => `user: ${user}`).join())).rejects.toThrow('Finish the upgrade first');
   await expect(check('group: g', users.join())).resolves.toMatchObject({ errors: [] });
 });
