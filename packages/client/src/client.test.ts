@@ -290,7 +290,7 @@ describe('the process', () => {
           const connection = await inner.dial(address, options);
           const { setKeepAlive } = connection;
           connection.setKeepAlive = (on) => {
-            // The connection to the stand-by is closed after the failover, which must not hide the leader's.
+            // The connection to the standby is closed after the failover, which must not hide the leader's.
             if (!address.includes('tertiary')) connections.push(on);
             setKeepAlive.call(connection, on);
           };

@@ -4,7 +4,7 @@ import { streamTransport, triadClient } from '../contenders/triad.ts';
 import type { AddressOrder } from './address-order.ts';
 import { ProbeClient } from './probe-client.ts';
 
-/** How long a restarted server needs until it has warmed up as a stand-by, as it has before a real failover. */
+/** How long a restarted server needs until it has warmed up as a standby, as it has before a real failover. */
 export const warmUpMs = 6_000;
 
 /** From `kill -9` of the leader to the next granted checkout of a client that was connected to it. */

@@ -68,7 +68,8 @@ export function TextEditor({ text: given, onEdit }: TextEditorProps) {
   // A search moves the focus to its match, which a second Enter would replace with a line break.
   const findAgain = (event: KeyboardEvent): void => {
     if (event.key !== 'Enter' || match === undefined || field.current === null) return;
-    const [start, end] = [part.start + field.current.selectionStart, part.start + field.current.selectionEnd];
+    const start = part.start + field.current.selectionStart;
+    const end = part.start + field.current.selectionEnd;
     if (start === end || start !== match.start || end !== match.end) return;
     event.preventDefault();
     find(match.wanted);

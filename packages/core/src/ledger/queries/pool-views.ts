@@ -15,7 +15,7 @@ export interface PoolViews {
   poolsOf(feature: string): readonly PoolView[];
   /** Whether any seat counts as used only while a server runs. A borrowed seat counts through an outage. */
   areSeatsHeld(): boolean;
-  /** Whether products can ask for this feature under the license in force. */
+  /** Whether products can ask for this feature under the active license. */
   isLicensed(feature: string): boolean;
 }
 

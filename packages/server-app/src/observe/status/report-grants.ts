@@ -9,7 +9,7 @@ export interface ReportGrantsParts {
   readonly ledger: Pick<Ledger, 'grants' | 'summary'>;
   readonly clock: { stampMs(): number };
   readonly roster: Pick<PeerRoster, 'servers'>;
-  /** The stand-by that relays the client of a session to this server. */
+  /** The standby that relays the client of a session to this server. */
   readonly relayedBy: (session: string) => PeerId | undefined;
   /** See `ClientActivity.freeInMs`; undefined unless this server is the leader. */
   readonly freeInMs?: (grant: GrantView) => number | undefined;

@@ -67,7 +67,8 @@ export class Summarizer {
     const { stored, ...closing } = this.#close(file);
     const byUser = new Map<string, unknown[]>();
     for (const entry of events) entryOf(byUser, eventSectionOf(entry[0]), () => []).push(entry);
-    const [fromMs, toMs] = [tracker.firstMs, this.#state.last?.atMs];
+    const fromMs = tracker.firstMs;
+    const toMs = this.#state.last?.atMs;
     const facts = {
       ...{ digest, chain: chain.ends, opening: file.opening, ...closing },
       span: fromMs === undefined || toMs === undefined ? null : { fromMs, toMs },

@@ -220,7 +220,8 @@ export class SeatTracker {
     const { atMs: endMs, end, isUnknown } = how;
     const { totals, onEvent } = this.#books;
     const { at, feature, version, count, user, host, project } = record;
-    const [row, person] = [gauge.totals, this.#books.personOf(gauge, user, project)];
+    const row = gauge.totals;
+    const person = this.#books.personOf(gauge, user, project);
     if (totals === undefined || row === undefined || person === undefined) return;
     const use = row.useOf(person);
     use.grants++;

@@ -107,7 +107,8 @@ export class JournalIndex {
   /** Checks the journals of these customers. */
   async auditCustomers(customers: Iterable<string>): Promise<void> {
     for (const customer of customers) {
-      const [shard, start] = [shardOf(customer), `${customerJournal(customer)}\t`];
+      const shard = shardOf(customer);
+      const start = `${customerJournal(customer)}\t`;
       if (!existsSync(this.#tablePath(shard))) continue;
       const rows = (await this.#rows(shard)).toString();
       if (rows.split('\n').some((row) => row.startsWith(start) && this.#isOutdated(row)))
