@@ -13,7 +13,7 @@ import { expectOneHistory } from './one-history.ts';
 
 const clientCount = 12;
 /** Longer than a failover takes on a busy machine. */
-const leaseMs = 10_000;
+const leaseMs = 15_000;
 /** The pause between two requests of the {@link Intruder}, ms. */
 const pauseMs = 250;
 
@@ -70,9 +70,7 @@ describe.skipIf(missing !== undefined)(title, () => {
       ],
     );
 
-  it('neither duplicate nor lose a seat or a usage record, whichever server dies or pauses', {
-    timeout: 180_000,
-  }, async () => {
+  it('neither duplicate nor lose a seat or a usage record, whichever server dies or pauses', async () => {
     await using cluster = await startLocalCluster({ runtime });
     await using triad = await start(cluster);
     const clients = Array.from({ length: clientCount }, (_, at) => client(triad, `user-${at}`));

@@ -34,9 +34,9 @@ class Subject {
     }
   }
 
-  done(step: ElectionStep | null, view: Partial<ElectionView>, tookMs = 5): this {
+  done(step: ElectionStep | null, view: Partial<ElectionView>, tookMs = 5, attemptMs = tookMs): this {
     this.now += tookMs;
-    return this.see(view).broadcast({ kind: 'done', step: step!, succeeded: true, tookMs });
+    return this.see(view).broadcast({ kind: 'done', step: step!, succeeded: true, tookMs, attemptMs });
   }
 }
 
@@ -48,6 +48,16 @@ describe('leadership on etcd', () => {
     expect(new Subject('a', 0).upcoming()).toEqual({ step: { kind: 'campaign', over: 0 }, afterMs: 0 });
     expect(new Subject('b', 1).upcoming().afterMs).toBe(500);
     expect(new Subject('c', 2).upcoming().afterMs).toBe(1_000);
+  });
+
+  it.each([
+    { etcd: 'is slow', attemptMs: 900, waitMs: 150 + 4 * 900 },
+    { etcd: 'has had an election', attemptMs: 10, waitMs: 150 + 890 + 4 * 10 },
+  ])('is ended $waitMs ms after a challenge that took 900 ms because etcd $etcd', ({ attemptMs, waitMs }) => {
+    const subject = new Subject().see({ revision: 5, holder: holder('a', 5) }).broadcast(lost('a'));
+    const challenged = { revision: 6, holder: holder('a', 5), challenge: { by: 'b', modified: 6 } };
+    subject.done(subject.upcoming().step, challenged, 900, attemptMs);
+    expect(subject.upcoming()).toMatchObject({ step: { kind: 'depose' }, afterMs: waitMs });
   });
 
   it('is claimed in rank order, staggered, when it is vacant', () => {

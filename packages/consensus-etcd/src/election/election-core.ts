@@ -39,8 +39,15 @@ export type ElectionInput =
   | { readonly kind: 'position'; readonly position: number }
   /** This server has the log up to here. */
   | { readonly kind: 'caughtUp'; readonly index: number }
-  /** The transaction was carried out, or its conditions did not hold. `tookMs`: how long etcd needed. */
-  | { readonly kind: 'done'; readonly step: ElectionStep; readonly succeeded: boolean; readonly tookMs: number }
+  /** The transaction was carried out, or its conditions did not hold. */
+  | {
+      readonly kind: 'done';
+      readonly step: ElectionStep;
+      readonly succeeded: boolean;
+      /** The time of all attempts, and that of the one that etcd answered. */
+      readonly tookMs: number;
+      readonly attemptMs: number;
+    }
   /** This server's term is over, for a reason that etcd does not know yet. */
   | { readonly kind: 'over' };
 
@@ -208,12 +215,14 @@ export class ElectionCore {
   }
 
   #done(input: Extract<ElectionInput, { kind: 'done' }>, now: number): void {
-    const { step, succeeded, tookMs } = input;
+    const { step, succeeded, tookMs, attemptMs } = input;
     const { holder, challenge } = this.view;
     // The challenge may be answered already.
     const isOpen = holder !== null && challenge !== null && holder.confirmed < challenge.modified;
     if (step.kind === 'challenge' && succeeded) {
-      if (isOpen) this.#asked = { holder, until: now + this.#config.challengeMs + slowEtcdFactor * tookMs };
+      // After an outage of etcd, the leader's next attempt may come as late as the outage was long.
+      const waitMs = this.#config.challengeMs + (tookMs - attemptMs) + slowEtcdFactor * attemptMs;
+      if (isOpen) this.#asked = { holder, until: now + waitMs };
       else this.#lost.delete(step.holder.id);
     }
     if (step.kind === 'depose') this.#asked = null;

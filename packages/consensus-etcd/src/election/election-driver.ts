@@ -97,8 +97,9 @@ export class ElectionDriver {
       if (step.kind !== 'confirm') logger.debug('leader election uses etcd', { step: step.kind });
       const outcome = await transact(gateway, this.#transactionOf(step), { signal, forMs: stepMsMax });
       onView(viewOf(this.#parts.keys, outcome));
-      const tookMs = runtime.monotonic() - began;
-      this.step({ kind: 'done', step, succeeded: outcome.succeeded, tookMs });
+      const now = runtime.monotonic();
+      const times = { tookMs: now - began, attemptMs: now - Math.max(began, gateway.answeredAt) };
+      this.step({ kind: 'done', step, succeeded: outcome.succeeded, ...times });
     } catch (error) {
       if (signal.aborted) return;
       backoffMs = retryMs;
