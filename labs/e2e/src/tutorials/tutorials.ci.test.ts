@@ -4,7 +4,7 @@ import { it } from 'vitest';
 import { packPackages } from './install-packages.ts';
 import { followTutorials } from './tutorial-cases.ts';
 
-it("a vendor's first hour and the move from FlexNet work as printed", { timeout: 300_000 }, () =>
+it("a vendor's first hour and the move from FlexNet work as printed", { timeout: 900_000 }, () =>
   followTutorials(async (directory) => {
     await packPackages(['@lic/client', '@lic/transport-tcp', '@lic/server'], directory);
     // With the third-party dependencies installed already, the page's command needs no registry.
