@@ -224,7 +224,7 @@ export const querySchema = z.discriminatedUnion('verb', [
         .array(nameSchema)
         .max(queryLimits.listsMax)
         .optional()
-        .describe('with `after`: continues only these lists, named as in `totalRows`; the same for all further pages'),
+        .describe('only these lists, such as `features` or `costs.groups`, which is faster; the others are empty'),
     })
     .describe('Summarizes the usage record')
     .meta({ role: 'viewer' }),

@@ -24,16 +24,12 @@ export async function allRows<Path extends ListPath>(
   }
 }
 
-/** Completes a summary from its first page. With `query.lists`, only those lists become whole. */
-export async function withFurtherPages(
-  source: Source,
-  { first, query }: { readonly first: Usage; readonly query: Query },
-  signal: AbortSignal,
-): Promise<Usage> {
-  const pages: [Usage, ...Usage[]] = [first];
-  for (let after = first.next; after !== undefined; after = pages.at(-1)?.next)
+/** A summary with all its pages, since sums over a part of the rows would be wrong. */
+export async function wholeSummary(source: Source, query: Query, signal: AbortSignal): Promise<Usage> {
+  const pages: [Usage, ...Usage[]] = [await source.get('usage', query, signal)];
+  for (let after = pages[0].next; after !== undefined; after = pages.at(-1)?.next)
     pages.push(await source.get('usage', { ...query, after }, signal));
-  return pages.length === 1 ? first : joinPages(pages);
+  return pages.length === 1 ? pages[0] : joinPages(pages);
 }
 
 /** The owners of a feature's named seats. It is `cut` only by servers of the previous release, which have no pages. */

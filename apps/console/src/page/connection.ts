@@ -28,6 +28,9 @@ export const rest = new Rest(connection, clock);
 /** Whether the vendor hosts the seats. The page then has nothing about servers or license files. */
 export const isHosted = (): boolean => connection.hosted.value !== undefined;
 
+/** Whether the leader runs the previous release, which refuses parameters that it does not know. */
+export const isPreviousRelease = (): boolean => connection.status.value?.policyRevision === undefined;
+
 /**
  * Whether the user has this role or one that includes it. This only decides what the page offers; the servers enforce roles.
  */

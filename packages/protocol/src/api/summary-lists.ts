@@ -30,6 +30,7 @@ export interface Pieces {
 
 /** A list of a summary that may be longer than a page. */
 interface SummaryList {
+  readonly name: string;
   piecesOf(usage: Usage): Pieces;
   /** A copy of a summary that has this list's rows of all pages. */
   join(usage: Usage, pages: readonly Usage[]): Usage;
@@ -37,6 +38,7 @@ interface SummaryList {
 
 function listOf<Row, Item>(name: string, list: Access<Usage, Row>, inner?: Access<Row, Item>): SummaryList {
   return {
+    name,
     piecesOf(usage) {
       const rows = list.of(usage) ?? [];
       const all = rows.flatMap((row) => partsOf(row, inner).map((part, at) => ({ row: part, isRest: at > 0 })));
@@ -115,7 +117,7 @@ export const summaryLists: readonly SummaryList[] = /* @__PURE__ */ ifUsed(() =>
   costList('unpriced'),
 ]);
 
-/** The whole summary, from all its pages in order. If they were asked for with `lists`, only those lists are whole. */
+/** The whole summary, from all its pages in order. */
 export function joinPages(pages: readonly [Usage, ...Usage[]]): Usage {
   const { next: _next, totalRows: _totalRows, ...head } = pages[0];
   return summaryLists.reduce<Usage>((usage, list) => list.join(usage, pages), { ...head, cut: false });

@@ -31,10 +31,16 @@ export function chosenPayers(): 'groups' | 'projects' {
   return by;
 }
 
+interface PayersProps {
+  readonly usage: Usage;
+  readonly period: Period;
+  /** The kind that `usage` has. It differs from the chosen one while that is loading. */
+  readonly by: 'groups' | 'projects';
+}
+
 /** Use and costs by group or project. Choosing one shows its features. */
-export function Payers({ usage, period }: { readonly usage: Usage; readonly period: Period }) {
+export function Payers({ usage, period, by }: PayersProps) {
   const { parameters } = route.value;
-  const by = chosenPayers();
   const payers = useMemo(() => payersOf(usage, by), [usage, by]);
   const { costs } = usage;
   const noun = by === 'groups' ? 'Group' : 'Project';
@@ -77,7 +83,12 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
   return (
     <>
       <div class="spread">
-        <Choice label="Payers" options={kinds} chosen={by} onChoose={(by) => setParameters({ by, payer: undefined })} />
+        <Choice
+          label="Payers"
+          options={kinds}
+          chosen={chosenPayers()}
+          onChoose={(by) => setParameters({ by, payer: undefined })}
+        />
         <div class="row">
           <CsvButton table={by} query={period} where={where} text="Usage as CSV" />
           {costs && (

@@ -1,9 +1,10 @@
 import type { Usage } from '@lic/http-api';
+import { wholeSummary } from '../../api/all-pages.ts';
 import { nowMs } from '../../page/clock.ts';
-import { isHosted } from '../../page/connection.ts';
+import { isHosted, isPreviousRelease } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
-import { Callout } from '../../parts/blocks.tsx';
+import { Callout, type Parent } from '../../parts/blocks.tsx';
 import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { Tabs } from '../../parts/tabs.tsx';
@@ -18,7 +19,6 @@ import { chosenPayers, Payers } from './payers.tsx';
 import { type Period, periodOf } from './period.ts';
 import { Renewal } from './renewal.tsx';
 import { UsageFilters } from './usage-filters.tsx';
-import { type FirstPage, WholeLists } from './whole-lists.tsx';
 
 const tabs = [
   { name: 'features', label: 'Features' },
@@ -29,48 +29,60 @@ const tabs = [
 
 export function UsageView() {
   const { feature } = route.value.parameters;
+  const period = periodOf(route.value.parameters, nowMs.value);
   return (
     <Restricted needs="viewer" to="see the usage record">
-      <Report key={feature} feature={feature} />
+      {feature === undefined ? (
+        <AllFeatures period={period} />
+      ) : (
+        <OneFeature key={feature} period={period} feature={feature} />
+      )}
     </Restricted>
   );
 }
 
-/** The report about one feature, or about all. It is made when it is asked for, and not with every change. */
-function Report({ feature }: { readonly feature: string | undefined }) {
-  const period = periodOf(route.value.parameters, nowMs.value);
+/** A report is made when it is asked for, and not with every change. */
+const onRequest = { isLive: false };
+
+function OneFeature({ period, feature }: { readonly period: Period; readonly feature: string }) {
   const query = { ...period, feature };
   const answer = useAnswer(
     JSON.stringify(query),
-    async (endpoint, signal): Promise<FirstPage> => ({ query, first: await endpoint.get('usage', query, signal) }),
-    { isLive: false },
+    (endpoint, signal) => wholeSummary(endpoint, query, signal),
+    onRequest,
   );
-  const variants = answer.value?.first.features.filter((one) => one.feature === feature) ?? [];
+  const variants = answer.value?.features.filter((one) => one.feature === feature) ?? [];
   const row = chosenVariant(variants, route.value.parameters);
   return (
     <>
       <UsageFilters period={period} feature={feature} row={row} />
       <Loaded answer={answer}>
-        {(page) => (
-          <>
-            <Gaps usage={page.first} />
-            {feature === undefined ? (
-              <AllFeatures page={page} period={period} />
-            ) : (
-              <WholeLists page={page}>
-                {(usage) => <FeatureUsage usage={usage} period={period} feature={feature} row={row} />}
-              </WholeLists>
-            )}
-            <Extent usage={page.first} />
-          </>
+        {(usage) => (
+          <Report usage={usage}>
+            <FeatureUsage usage={usage} period={period} feature={feature} row={row} />
+          </Report>
         )}
       </Loaded>
     </>
   );
 }
 
-function AllFeatures({ page, period }: { readonly page: FirstPage; readonly period: Period }) {
+function AllFeatures({ period }: { readonly period: Period }) {
   const { name: tab } = tabs.find(({ name }) => name === route.value.parameters['tab']) ?? tabs[0];
+  return (
+    <>
+      <UsageFilters period={period} feature={undefined} row={undefined} />
+      <div class="card report">
+        <Tabs label="Reports" tabs={tabs} chosen={tab} onChoose={(tab) => setParameters({ tab, payer: undefined })}>
+          <TabReport key={tab} tab={tab} period={period} />
+        </Tabs>
+      </div>
+    </>
+  );
+}
+
+/** Loads only the lists that the tab shows. */
+function TabReport({ tab, period }: { readonly tab: (typeof tabs)[number]['name']; readonly period: Period }) {
   const payers = chosenPayers();
   const lists = {
     features: ['features'],
@@ -78,21 +90,33 @@ function AllFeatures({ page, period }: { readonly page: FirstPage; readonly peri
     holds: ['longHolds'],
     denials: ['denials'],
   }[tab];
+  const query = { ...period, lists: isPreviousRelease() ? undefined : lists };
+  const answer = useAnswer(
+    JSON.stringify([query, payers]),
+    async (endpoint, signal) => ({ by: payers, usage: await wholeSummary(endpoint, query, signal) }),
+    onRequest,
+  );
   return (
-    <div class="card report">
-      <Tabs label="Reports" tabs={tabs} chosen={tab} onChoose={(tab) => setParameters({ tab, payer: undefined })}>
-        <WholeLists page={page} lists={lists}>
-          {(usage) => (
-            <>
-              {tab === 'features' && <Renewal usage={usage} period={period} />}
-              {tab === 'payers' && <Payers usage={usage} period={period} />}
-              {tab === 'holds' && <LongHolds usage={usage} period={period} />}
-              {tab === 'denials' && <AllDenials usage={usage} period={period} />}
-            </>
-          )}
-        </WholeLists>
-      </Tabs>
-    </div>
+    <Loaded answer={answer}>
+      {({ usage, by }) => (
+        <Report usage={usage}>
+          {tab === 'features' && <Renewal usage={usage} period={period} />}
+          {tab === 'payers' && <Payers usage={usage} period={period} by={by} />}
+          {tab === 'holds' && <LongHolds usage={usage} period={period} />}
+          {tab === 'denials' && <AllDenials usage={usage} period={period} />}
+        </Report>
+      )}
+    </Loaded>
+  );
+}
+
+function Report({ usage, children }: Parent & { readonly usage: Usage }) {
+  return (
+    <>
+      <Gaps usage={usage} />
+      {children}
+      <Extent usage={usage} />
+    </>
   );
 }
 
@@ -109,12 +133,12 @@ function AllDenials({ usage, period }: { readonly usage: Usage; readonly period:
 }
 
 /** Says which records the figures are from. Servers of the previous release cut long lists, and offer no more pages. */
-function Extent({ usage: { from, to, cut, next, folded } }: { readonly usage: Usage }) {
+function Extent({ usage: { from, to, cut, folded } }: { readonly usage: Usage }) {
   if (from === null || to === null) return null;
   return (
     <small>
       Records from <Moment at={from} /> to <Moment at={to} />.{' '}
-      {cut && next === undefined && 'Very long lists show only the top rows. The CSV files contain all rows. '}
+      {cut && 'Very long lists show only the top rows. The CSV files contain all rows. '}
       {folded && `There are too many ${folded.join(' and ')} to tell apart, so some count as “(others)”.`}
     </small>
   );

@@ -5,6 +5,9 @@ import { hostsOf, type Person, type RowTotals, type Use } from '../tracking/tota
 import type { Row } from './rows.ts';
 import { isUsed, payersOf, sumRounder, visitUses, type Whose } from './uses.ts';
 
+export const shareKinds = ['users', 'groups', 'projects'] as const;
+export type ShareKind = (typeof shareKinds)[number];
+
 /** The use of a feature by a user, a group or a project. */
 class Share {
   seatMs = 0;
@@ -51,13 +54,15 @@ class Shares {
     this.pool = id.pool?.feature;
   }
 
-  add(use: Use, person: Person, part: number, group: string | undefined): void {
-    const own = entryOf(this.users, person.user, newShare).add(use, part);
-    for (const host of hostsOf(use)) own.addName(host);
-    entryOf(this.projects, person.project, newShare).add(use, part).addName(person.user);
-    const payers = group === undefined ? payersOf(person) : [group];
+  add(by: ShareKind, use: Use, person: Person, { part, group }: Whose & { readonly part: number }): void {
+    if (by === 'users') {
+      const own = entryOf(this.users, person.user, newShare).add(use, part);
+      for (const host of hostsOf(use)) own.addName(host);
+      return;
+    }
+    const payers = by === 'projects' ? [person.project] : group === undefined ? payersOf(person) : [group];
     for (const payer of payers)
-      entryOf(this.groups, payer, newShare)
+      entryOf(this[by], payer, newShare)
         .add(use, part / payers.length)
         .addName(person.user);
   }
@@ -65,18 +70,26 @@ class Shares {
 
 const newShare = () => new Share();
 
-/** Who used what. Rounding is carried from row to row, so each list adds up to the use of each pool. */
-export function sharesOf(rows: readonly Row[], whose: Whose): Required<Pick<Usage, 'users' | 'groups' | 'projects'>> {
+/**
+ * Who used what. Rounding is carried from row to row, so each list adds up to the use of each pool.
+ *
+ * @param kinds The other lists stay empty.
+ */
+export function sharesOf(
+  rows: readonly Row[],
+  whose: Whose,
+  kinds: readonly ShareKind[],
+): Required<Pick<Usage, ShareKind>> {
   const byFeature = new Map<string, Shares>();
-  for (const row of rows) {
+  for (const row of kinds.length > 0 ? rows : []) {
     const shares = entryOf(byFeature, `${row.id.feature} ${row.id.pool?.feature ?? ''}`, () => new Shares(row));
     shares.isMetered ||= row.kind === 'metered';
     visitUses(row.totals, whose, (use, person, part) => {
-      if (isUsed(use)) shares.add(use, person, part, whose.group);
+      if (isUsed(use)) for (const by of kinds) shares.add(by, use, person, { part, group: whose.group });
     });
   }
   const list = <Listed extends Pick<Share, 'seatMs' | 'grants'> & { units?: number | undefined }>(
-    by: 'users' | 'groups' | 'projects',
+    by: ShareKind,
     rowOf: (common: Omit<Usage['projects'][number], 'project' | 'users'>, name: string, share: Share) => Listed,
   ): Listed[] => {
     const rounders = new Map<string, Record<'seatMs' | 'units', (value: number) => number>>();

@@ -1,7 +1,8 @@
 import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
-import { isAbout, type TimeSpan } from '../records/selection.ts';
+import type { TimeSpan } from '../records/selection.ts';
+import { isInScope } from '../tracking/feature-scope.ts';
 import { termsIn } from '../tracking/policy-history.ts';
 import { type RowTotals, type Wait, waitsShown } from '../tracking/totals.ts';
 import type { Tally } from '../tracking/tracker.ts';
@@ -11,7 +12,7 @@ import { expiriesOf } from './expiries.ts';
 import { featureUseOf, peakOf } from './feature-rows.ts';
 import { longHoldsOf } from './long-holds.ts';
 import { isListed, type Row, rowsOf } from './rows.ts';
-import { denialsOf, sharesOf, unitsByUser } from './share-rows.ts';
+import { denialsOf, type ShareKind, shareKinds, sharesOf, unitsByUser } from './share-rows.ts';
 import { sizingOf } from './sizing.ts';
 import { joinSpellings } from './spellings.ts';
 import { addUnknownGrants } from './unknown-grants.ts';
@@ -28,7 +29,7 @@ export const usedPeriodsMax = 1_500_000;
 const defaultTarget = 99;
 
 /** What a summary shows of a tally. */
-export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after' | 'lists'> & {
+export type FigureOptions = Omit<Query<'usageSummary'>, 'verb' | 'from' | 'to' | 'fewer' | 'after'> & {
   /** Selects this feature, the suites and tokens that serve it, and all features that share those. */
   readonly relatedTo?: string;
   /** Receives the model of demand of each floating pool that is listed. */
@@ -44,13 +45,14 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
   const { zone = 'UTC', detail, target = defaultTarget } = asked;
   const all = rowsOf(tally);
   addUnknownGrants(tally, all);
-  const nameOf = joinSpellings(totals, terms.userKey);
-  for (const row of all) Object.assign(row, { owners: row.owners.map(nameOf) });
-  const options = { ...asked, user: asked.user && nameOf(asked.user) };
   const names = selectedFeatures(all, asked);
-  const isWanted = ({ id }: Pick<Row, 'id'>) =>
-    isAbout({ feature: id.feature, ...(id.pool && { takes: id.pool }) }, names);
+  const isWanted = ({ id }: Pick<Row, 'id'>) => isInScope(id, names);
   const rows = all.filter((row) => (isWanted(row) || row.members.some(isWanted)) && isListed(row));
+  const wanted = [...totals.rows.values()].filter(isWanted);
+  const shown = new Set([...wanted, ...rows.flatMap((row) => [row, ...row.members]).map((row) => row.totals)]);
+  const nameOf = joinSpellings(totals, shown, terms.userKey);
+  for (const row of rows) Object.assign(row, { owners: row.owners.map(nameOf) });
+  const options = { ...asked, user: asked.user && nameOf(asked.user) };
   const listed = new Map(rows.map((row) => [row, featureUseOf(row, options)]));
   const omissions = needsSeries(options) && addPeriods(listed, tally, span, options);
   addDates(listed, tally);
@@ -60,7 +62,6 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
     use.sizing = sizingOf(row, model, target);
     options.onModel?.(use, model);
   }
-  const wanted = [...totals.rows.values()].filter(isWanted);
   return {
     from: recorded === undefined ? null : instant(recorded.fromMs),
     to: recorded === undefined ? null : instant(recorded.toMs),
@@ -68,7 +69,7 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
     target,
     features: [...listed.values()].sort((a, b) => b.seatMs - a.seatMs),
     pools: poolsOf(listed, options),
-    ...sharesOf(rows.filter(isWanted), options),
+    ...sharesOf(rows.filter(isWanted), options, neededShares(asked, rows)),
     denials: denialsOf(wanted, options, detail !== undefined),
     waits: longestWaits(wanted, options),
     longHolds: longHoldsOf(rows.filter(isWanted), options, zone),
@@ -82,13 +83,24 @@ export function figuresOf(tally: Tally, span: TimeSpan, asked: FigureOptions, te
   };
 }
 
+/** Shares cost more than all other figures, so they are left out unless a list or the total of the costs needs them. */
+function neededShares({ lists }: FigureOptions, rows: readonly Row[]): readonly ShareKind[] {
+  const isAsked = (kind: ShareKind): boolean =>
+    lists?.some((name) => name === kind || name === `costs.${kind}`) ?? true;
+  // Those of projects say how much of a pool's cost belongs to the selected features.
+  return shareKinds.filter((kind) => isAsked(kind) || (kind === 'projects' && rows.some(({ pool }) => pool)));
+}
+
+/** The features that a query names. Undefined selects all. */
+export function namedFeatures({ feature, features, relatedTo }: FigureOptions): ReadonlySet<string> | undefined {
+  if (relatedTo !== undefined) return new Set([relatedTo]);
+  return (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
+}
+
 /** Undefined selects all. */
-function selectedFeatures(
-  rows: readonly Row[],
-  { feature, features, relatedTo }: FigureOptions,
-): ReadonlySet<string> | undefined {
-  if (relatedTo === undefined)
-    return (feature ?? features) === undefined ? undefined : new Set([feature ?? [], features ?? []].flat());
+function selectedFeatures(rows: readonly Row[], asked: FigureOptions): ReadonlySet<string> | undefined {
+  const { relatedTo } = asked;
+  if (relatedTo === undefined) return namedFeatures(asked);
   const pools = new Set([relatedTo, ...rows.flatMap(({ id }) => (id.feature === relatedTo && id.pool?.feature) || [])]);
   return new Set([...pools, ...rows.flatMap(({ id }) => (id.pool && pools.has(id.pool.feature) ? id.feature : []))]);
 }

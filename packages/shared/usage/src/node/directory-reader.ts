@@ -4,7 +4,7 @@ import { queryLimits } from '@lic/protocol/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import { curveOf, curvesOf, stepsOver } from '../figures/curves.ts';
 import { rowsOf } from '../figures/rows.ts';
-import { figuresOf, needsSeries } from '../figures/usage-figures.ts';
+import { figuresOf, namedFeatures, needsSeries } from '../figures/usage-figures.ts';
 import { spanOf } from '../figures/zone.ts';
 import { FewerSeatsByPool } from '../queries/fewer-seats.ts';
 import { SummaryPages } from '../queries/summary-pages.ts';
@@ -22,9 +22,12 @@ import { initialState, recordsOf } from '../tracking/tracker-state.ts';
 import { type ChainEnds, FileChain } from './file-chain.ts';
 import { linesOfPaths } from './record-files.ts';
 import { recordedUsers } from './recorded-users.ts';
-import { always, visitLines } from './summary.ts';
+import { always, type Parts, visitLines } from './summary.ts';
 import { type CacheOptions, SummaryCache } from './summary-cache.ts';
-import { tally } from './tally.ts';
+import { tally, tallyOfFeatures } from './tally.ts';
+
+/** A tally with these parts only follows the record. */
+const nothing: Parts = { people: false, series: false, scope: new Set() };
 
 /** The records that a replay needs. */
 export interface ReplayQuery extends RecordContext {
@@ -60,18 +63,12 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
   const reader: DirectoryReader = {
     async summary(query) {
       if (query.isWhole !== true) return pages.page(query);
-      const { nowMs, fewer, user, feature, features } = query;
+      const { nowMs, fewer, user, feature, features, inForce } = query;
       const cache = await open(query);
       const span = spanOf(query);
-      const counted = await tally(cache, {
-        span,
-        nowMs,
-        user,
-        feature,
-        features,
-        people: true,
-        series: needsSeries(query),
-      });
+      const named = namedFeatures(query);
+      const parts = { span, nowMs, user, feature, features, people: true, series: needsSeries(query) };
+      const counted = await (named ? tallyOfFeatures(cache, { features: named, inForce }, parts) : tally(cache, parts));
       const isUpToDate = counted.recorded !== undefined && counted.recorded.toMs < span.toMs;
       const terms = isUpToDate ? termsIn(counted.state) : await newestTerms(cache, query);
       const figures = figuresOf(counted, span, query, terms);
@@ -90,11 +87,12 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
 
     async curve(query) {
       const { fromMs, toMs } = spanOf(query);
-      const { nowMs, feature } = query;
+      const { nowMs, feature, inForce } = query;
       const cache = await open(query);
       const firstMs = cache.firstDayMs;
       const steps = stepsOver({ fromMs: Math.max(fromMs, firstMs), toMs: Math.min(toMs, nowMs + 1) }, query.steps);
-      const counted = await tally(cache, { span: steps, nowMs, bucketMs: steps.bucketMs, people: false, series: true });
+      const parts = { span: steps, nowMs, bucketMs: steps.bucketMs, people: false, series: true };
+      const counted = await tallyOfFeatures(cache, { features: new Set([feature]), inForce }, parts);
       return curvesOf(counted, feature, steps);
     },
 
@@ -154,7 +152,7 @@ export function directoryReader(folder: string, options: CacheOptions = {}): Dir
     statement: (query) => statementFigures(() => linesOfPaths([folder], options), query),
 
     async prepare(query) {
-      await tally(await open(query), { span: always, nowMs: 0, people: false, series: false });
+      await tally(await open(query), { span: always, nowMs: 0, ...nothing });
     },
 
     replay: async (query, visit) => replay(await open(query), query, visit),
@@ -174,7 +172,7 @@ async function newestTerms(
   if (policy === state.policy && prices === undefined && terms.history.length === 0) return terms;
   if (state.last !== undefined && !(await hasPolicy(cache.files.at(-1)!.path))) return terms;
   const afterAll = { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.POSITIVE_INFINITY };
-  return termsIn((await tally(cache, { span: afterAll, nowMs: 0, people: false, series: false })).state);
+  return termsIn((await tally(cache, { span: afterAll, nowMs: 0, ...nothing })).state);
 }
 
 async function hasPolicy(path: string): Promise<boolean> {

@@ -48,7 +48,7 @@ it('stores nothing about idle features in the summary of a day, and still report
   expect(whole.groups.map(({ group }) => group)).toEqual(expect.arrayContaining(['civil', 'site']));
   expect(comparable(await reader.summary(query))).toEqual(whole);
   const stored = SummaryFile.open(summaryOf(6));
-  const text = ['pools', 'closing'].map((section) => String(stored?.bytes(section))).join();
+  const text = ['pools', 'rows', 'closing'].map((section) => String(stored?.bytes(section))).join();
   expect([text.includes('"f6"'), text.includes('f199')]).toEqual([true, false]);
   const later = await stat(summaryOf(6));
 

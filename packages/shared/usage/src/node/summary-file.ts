@@ -7,7 +7,7 @@ import { replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
 
 /** Raise it with every change to what summaries hold or mean. Summaries of another format are made again. */
-export const format = 10;
+export const format = 11;
 /** The oldest format whose states a tracker can go on from. */
 export const stateFormatMin = 7;
 /** The start of a file: the length of the header, and its checksum. */
@@ -52,7 +52,7 @@ const headerSchema = z.object({
 export type Header = z.infer<typeof headerSchema>;
 export type Facts = Omit<Header, 'format' | 'sections'>;
 
-/** Sections by name. Each is bytes, a text of JSON, or an object that is stored as JSON. */
+/** Sections by name. Each is bytes, a text, or an object that is stored as JSON. */
 export type Sections = Readonly<Record<string, unknown>>;
 
 /**

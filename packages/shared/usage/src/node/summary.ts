@@ -5,6 +5,7 @@ import { foldCase, parseUsageLine } from '@lic/core/internal';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import type { AdminAction } from '../records/admin-actions.ts';
 import type { PlacedRecord, Timeline } from '../time/timeline.ts';
+import type { FeatureScope } from '../tracking/feature-scope.ts';
 import { isChange, type StateChange } from '../tracking/state-change.ts';
 import { addStored, type StoredTotals } from '../tracking/stored-totals.ts';
 import type { Totals } from '../tracking/totals.ts';
@@ -24,6 +25,7 @@ export const eventSectionOf = (user: string): string => `events${crc32(foldCase(
 export interface Parts {
   readonly people: boolean;
   readonly series: boolean;
+  readonly scope?: FeatureScope;
 }
 
 /** The summary of a finished record file, or of a month. If a section turns out to be damaged, it is made again. */
@@ -52,7 +54,8 @@ export class Summary {
     const pools = (await this.#json<StoredTotals['pools']>('pools'))!;
     const people = parts.people ? await this.#json<StoredTotals['people']>('people') : undefined;
     const uses = parts.people ? await this.#bytes('uses') : undefined;
-    addStored(totals, { pools, people, uses, series: parts.series ? await this.#bytes('series') : undefined });
+    const series = parts.series ? await this.#bytes('series') : undefined;
+    addStored(totals, { pools, rows: String(await this.#bytes('rows')), people, uses, series }, parts.scope);
     totals.incidents.add(this.facts.incidents);
   }
 

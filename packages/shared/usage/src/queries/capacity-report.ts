@@ -60,6 +60,6 @@ export class CapacityReport {
     const figures = figuresOf(tally, this.span, this.#query, terms);
     this.pricedPast = pricedPast(tally.totals, terms, this.#query);
     this.#fewer?.addTo(figures, terms.userKey);
-    return this.#query.isWhole === true ? figures : new PagedSummary(figures).page(0);
+    return this.#query.isWhole === true ? figures : new PagedSummary(figures, this.#query.lists).page(0);
   }
 }

@@ -45,21 +45,16 @@ it('splits a summary into bounded pages, which any reader continues and which ad
   await expect(changed.page({ nowMs, after: pages[0].next })).rejects.toThrow('changed during the export');
 });
 
-it('continues only the chosen lists, and computes the summary once for several choices', { tags: 'slow' }, async () => {
+it('pages only the chosen lists, and computes the summary once', { tags: 'slow' }, async () => {
   const whole = largeSummary();
   const compute = vi.fn(async () => whole);
   const reader = new SummaryPages(compute);
-  const first = await reader.page({ nowMs });
-  const withWhole = async (list: string): Promise<Usage> => {
-    const pages: [Usage, ...Usage[]] = [first];
-    for (let after = first.next; after !== undefined; after = pages.at(-1)?.next)
-      pages.push(await reader.page({ nowMs, after, lists: [list] }));
-    return joinPages(pages);
-  };
-  const lengthsOf = ({ features, users }: Usage): number[] => [features.length, users.length];
-  expect(lengthsOf(await withWhole('features'))).toEqual([3_000, first.users.length]);
-  expect(lengthsOf(await withWhole('users'))).toEqual([first.features.length, 5_000]);
-  expect(lengthsOf(await withWhole('longHolds'))).toEqual(lengthsOf(first));
+  const query = { nowMs, lists: ['users'] };
+  const pages: [Usage, ...Usage[]] = [await reader.page(query)];
+  for (let after = pages[0].next; after !== undefined; after = pages.at(-1)?.next)
+    pages.push(await reader.page({ ...query, after }));
+  expect(pages[0].totalRows).toEqual({ users: 5_000 });
+  expect(joinPages(pages)).toMatchObject({ users: { length: 5_000 }, features: [], costs: { cents: 1, groups: [] } });
   expect(compute).toHaveBeenCalledOnce();
 });
 

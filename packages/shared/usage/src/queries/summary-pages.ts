@@ -17,19 +17,12 @@ export class PagedSummary {
   /** For each page that is known so far, its first piece of each list. */
   readonly #starts: (readonly number[])[];
 
-  /** The names of the lists that go on after the first page. Undefined: all. */
-  readonly #chosen: readonly string[] | undefined;
-
+  /** @param chosen The other lists stay empty. Default: all. */
   constructor(usage: Usage, chosen?: readonly string[]) {
-    this.#usage = usage;
-    this.#chosen = chosen;
-    this.#lists = summaryLists.map((list) => list.piecesOf(usage));
+    const isChosen = ({ name }: { readonly name: string }): boolean => chosen?.includes(name) ?? true;
+    this.#usage = summaryLists.filter((list) => !isChosen(list)).reduce((rest, list) => list.join(rest, []), usage);
+    this.#lists = summaryLists.filter(isChosen).map((list) => list.piecesOf(usage));
     this.#starts = [this.#lists.map(() => 0)];
-  }
-
-  /** The same summary with the same first page, whose further pages have only these lists. */
-  choosing(names: readonly string[] | undefined): PagedSummary {
-    return names?.join() === this.#chosen?.join() ? this : new PagedSummary(this.#usage, names);
   }
 
   /** Whether its size ends the first page before each list has its {@link summaryRowsMax} rows. */
@@ -61,20 +54,14 @@ export class PagedSummary {
   }
 
   #isUnfinished(starts: readonly number[] | undefined): boolean {
-    return starts !== undefined && this.#openLists(starts).some((at) => starts[at]! < this.#lists[at]!.all.length);
-  }
-
-  /** The indexes of the lists that the page with these starts may have rows of. */
-  #openLists(starts: readonly number[]): readonly number[] {
-    const chosen = starts === this.#starts[0] ? undefined : this.#chosen;
-    return this.#lists.flatMap(({ name }, at) => ((chosen?.includes(name) ?? true) ? at : []));
+    return starts !== undefined && this.#lists.some(({ all }, at) => starts[at]! < all.length);
   }
 
   /** The lists take turns, so that a long one does not crowd out the others. */
   #addPage(): void {
     const rowsMax = this.#starts.length === 1 ? summaryRowsMax : Number.POSITIVE_INFINITY;
     const ends = [...this.#starts.at(-1)!];
-    const open = new Set(this.#openLists(this.#starts.at(-1)!));
+    const open = new Set(this.#lists.keys());
     let chars = 0;
     for (let rows = 0; rows < rowsMax && open.size > 0; rows++)
       for (const at of open) {
@@ -104,9 +91,9 @@ export class SummaryPages {
    * Rejects with `USAGE_RECORD_UNREADABLE` if the page can't belong to the same summary as the first one, and with
    * `BAD_MESSAGE` if `detail: 'all'` exceeds a page.
    */
-  async page({ after, lists, ...query }: SummaryQuery): Promise<Usage> {
+  async page({ after, ...query }: SummaryQuery): Promise<Usage> {
     const { result, position } = await this.#kept.find(after, async (end) => {
-      const pages = new PagedSummary(await this.#whole({ ...query, ...end }));
+      const pages = new PagedSummary(await this.#whole({ ...query, ...end }), query.lists);
       // Such a caller may know nothing of pages, and would take a few features for all.
       if (query.detail === 'all' && pages.isFirstPageShort)
         throw new LicError(
@@ -117,11 +104,10 @@ export class SummaryPages {
       const first = pages.page(0);
       return { pages, id: pagedIdOf(first.to, first.cut ? sha256Hex(JSON.stringify(first)) : '') };
     });
-    const pages = result.pages.choosing(after === undefined ? undefined : lists);
+    const { pages } = result;
     const page = pages.page(position);
-    if (pages.has(position + 1)) return { ...page, next: this.#kept.keep({ ...result, pages }, position + 1) };
-    // A caller that has chosen some lists may ask for others.
-    if (lists === undefined) this.#kept.forget(result);
+    if (pages.has(position + 1)) return { ...page, next: this.#kept.keep(result, position + 1) };
+    this.#kept.forget(result);
     return page;
   }
 }

@@ -36,8 +36,9 @@ export function advise(usage: Usage, pricing?: PricedPast | PriceList): Usage {
       const dated = decisionOf(use, recommendation, Date.parse(usage.to ?? '') || 0);
       return { ...use, advice: { ...priced, ...dated, evidenceDays: evidence.days, ...gainOf(use, priced, evidence) } };
     })
+    .map(urgencyOf)
     .sort(byUrgency)
-    .map((use, rank) => ({ ...use, advice: { ...use.advice, rank } }));
+    .map(({ use }, rank) => ({ ...use, advice: { ...use.advice, rank } }));
   return { ...usage, features, ...(costs && { costs }) };
 }
 
@@ -117,14 +118,22 @@ function bandOf(use: Advised): number {
   return action === 'reduce' ? 3 : action === 'keep' ? 4 : 5;
 }
 
-const stake = ({ advice }: Advised): number => Math.abs(advice.centsPerYear ?? 0);
+/** A feature with its sort keys. */
+interface Urgency extends Record<'dueMs' | 'band' | 'stake', number> {
+  readonly use: Advised;
+}
 
-const dueMs = ({ advice }: Advised): number => Date.parse(advice.due ?? '') || Number.MAX_SAFE_INTEGER;
+const urgencyOf = (use: Advised): Urgency => ({
+  use,
+  dueMs: Date.parse(use.advice.due ?? '') || Number.MAX_SAFE_INTEGER,
+  band: bandOf(use),
+  stake: Math.abs(use.advice.centsPerYear ?? 0),
+});
 
-const byUrgency = (a: Advised, b: Advised): number =>
-  dueMs(a) - dueMs(b) ||
-  bandOf(a) - bandOf(b) ||
-  b.peopleShort - a.peopleShort ||
-  stake(b) - stake(a) ||
-  a.feature.localeCompare(b.feature) ||
-  a.version.localeCompare(b.version);
+const byUrgency = (a: Urgency, b: Urgency): number =>
+  a.dueMs - b.dueMs ||
+  a.band - b.band ||
+  b.use.peopleShort - a.use.peopleShort ||
+  b.stake - a.stake ||
+  a.use.feature.localeCompare(b.use.feature) ||
+  a.use.version.localeCompare(b.use.version);

@@ -1,6 +1,7 @@
 import { compareVersions, type Period, type SeatStep, type SeatTimeline } from '@lic/core';
 import { periodEndMs, stepAt } from '@lic/core/internal';
 import { entryOf, type SeatRecord } from '../records/seat-records.ts';
+import { type FeatureScope, isInScope } from './feature-scope.ts';
 import { type Count, Gauge, type Stretch } from './gauge.ts';
 import { HoldTimes, type StoredHoldTimes } from './hold-times.ts';
 import { Shortages } from './shortages.ts';
@@ -39,9 +40,11 @@ export class Gauges {
   /** When the next licensed count changes, or a metered feature's period ends. */
   #changeMs = Number.POSITIVE_INFINITY;
   #followedMs = 0;
+  readonly #scope: FeatureScope;
 
-  constructor(stored: readonly StoredGauge[]) {
-    for (const { id, terms, owners, holdTimes, unmet, ...rest } of stored) {
+  constructor(stored: readonly StoredGauge[], scope?: FeatureScope) {
+    this.#scope = scope;
+    for (const { id, terms, owners, holdTimes, unmet, ...rest } of stored.filter(({ id }) => isInScope(id, scope))) {
       const gauge = Object.assign(this.#gaugeOf(id, terms, 0), rest);
       gauge.holdTimes = new HoldTimes(holdTimes);
       gauge.unmet = new UnmetDemand(unmet);
@@ -116,7 +119,7 @@ export class Gauges {
   /** Puts other licenses in force. A row that they lack has no seats, unless its next record says otherwise. */
   reload(files: readonly string[], atMs: number): void {
     this.license(files, atMs);
-    if (this.#timelines.size === 0) return;
+    if (!licensedRows(files)?.length) return;
     const serving = servingRows(files);
     for (const gauge of this.all.filter((one) => !this.#timelines.has(one))) {
       gauge.setCount(atMs, { licensed: 0 });
@@ -132,6 +135,7 @@ export class Gauges {
   license(files: readonly string[], atMs: number): void {
     this.#timelines = new Map();
     for (const { id, terms, timeline } of licensedRows(files) ?? []) {
+      if (!isInScope(id, this.#scope)) continue;
       const gauge = this.#gaugeOf(id, terms, atMs);
       gauge.advanceTo(atMs);
       if (terms.per !== gauge.terms.per || terms.startsAt !== gauge.terms.startsAt) gauge.level = 0;

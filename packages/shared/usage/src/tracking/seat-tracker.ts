@@ -1,5 +1,6 @@
 import { holderDetailsOf } from '@lic/core/internal';
 import type { SeatRecord } from '../records/seat-records.ts';
+import { isAbout } from '../records/selection.ts';
 import type { Gap } from '../time/timeline.ts';
 import type { Books } from './books.ts';
 import type { Gauge } from './gauge.ts';
@@ -26,7 +27,9 @@ export class SeatTracker {
     this.gapMs = gapMs;
     const atMs = last?.atMs ?? 0;
     for (const gauge of books.gauges.all) if (gauge.pool !== gauge) gauge.level = 0;
-    for (const record of held) this.#hold(record, books.gauges.of(record, atMs), atMs);
+    for (const record of held)
+      if (isAbout(record, books.scope) && this.#isFollowed(record))
+        this.#hold(record, books.gauges.of(record, atMs), atMs);
   }
 
   get held(): readonly HeldRecord[] {
@@ -47,7 +50,7 @@ export class SeatTracker {
     gauge.usedMs = atMs;
     pool.level = record.inUse;
     this.#books.gauges.countAs(pool, record.seats ?? null, atMs);
-    this.#change(record, gauge, atMs);
+    if (this.#isFollowed(record)) this.#change(record, gauge, atMs);
     pool.note(atMs);
     if (gauge !== pool) gauge.note(atMs);
   }
@@ -117,6 +120,10 @@ export class SeatTracker {
       gauge.unmet = new UnmetDemand();
       if (gauge.terms.kind !== 'metered') Object.assign(gauge, { level: 0, knownMs: undefined });
     }
+  }
+
+  #isFollowed({ user }: SeatRecord): boolean {
+    return this.#books.isUser?.(user) ?? true;
   }
 
   #change(record: SeatRecord, gauge: Gauge, atMs: number): void {

@@ -1,4 +1,5 @@
 import { entryOf } from '../records/seat-records.ts';
+import { type FeatureScope, isInScope } from './feature-scope.ts';
 import { addLost, lostMsOf } from './lost-time.ts';
 import type { StoredNeeds } from './needs.ts';
 import type { LongHold } from './shortages.ts';
@@ -17,22 +18,26 @@ import { VarintReader, VarintWriter } from './varints.ts';
 
 /** Sharers get fractions of a millisecond. */
 const partsPerMs = 2 ** 30;
+const personFields = 3;
 
 interface StoredRow
   extends Pick<RowTotals, 'key' | 'peak' | 'peakAtMs' | 'seatMs' | 'fullMs' | 'unknownMs' | 'counts' | 'isNamed'> {
-  readonly id: RowId;
   readonly levels: readonly (readonly [level: number, ms: number])[];
   readonly demands: readonly (readonly [day: number, seats: number])[];
   readonly needs: StoredNeeds;
   readonly longHolds: readonly LongHold[];
   readonly waits: readonly Wait[];
-  /** The length of each of its series. */
-  readonly series: readonly number[];
+  /** Where each of its series begins and ends. */
+  readonly series: readonly (readonly [from: number, to: number])[];
+  /** Where its uses begin. */
+  readonly usesAt: number;
 }
 
 interface StoredPeople {
-  readonly people: readonly Person[];
-  /** Hosts and codes. */
+  /** The user, the project and the groups of each person, as indexes of the other lists. */
+  readonly people: readonly number[];
+  readonly groups: readonly (readonly string[])[];
+  /** Users, projects, hosts and codes. */
   readonly texts: readonly string[];
   readonly crossing: readonly (Omit<EndedGrant, 'row' | 'person'> & {
     readonly row: string;
@@ -42,7 +47,9 @@ interface StoredPeople {
 
 /** {@link Totals} as JSON and bytes, in parts that a query can leave out. Incidents are stored elsewhere. */
 export interface StoredTotals {
-  readonly pools: Pick<Totals, 'skipped' | 'missing' | 'lost'> & { readonly rows: readonly StoredRow[] };
+  readonly pools: Pick<Totals, 'skipped' | 'missing' | 'lost'> & { readonly ids: readonly RowId[] };
+  /** A line of JSON for each id, so that a query parses only its own. */
+  readonly rows: string;
   readonly people: StoredPeople | undefined;
   /** The uses of each row. They are the largest part, and bytes are read several times faster than JSON. */
   readonly uses: Uint8Array | undefined;
@@ -62,7 +69,9 @@ export function storeTotals(totals: Totals): StoredTotals {
   const all = [...totals.rows.values()];
   const [people, texts] = [new Numbering<Person>(), new Numbering<string>()];
   const numbers = new VarintWriter();
+  const usesAt: number[] = [];
   for (const row of all) {
+    usesAt.push(numbers.length);
     numbers.put(row.uses.size);
     for (const [person, use] of row.uses) {
       const { seatMs, heldMs, grants, longestMs, datedUnits, waits, waitedMs, need, denials } = use;
@@ -78,73 +87,79 @@ export function storeTotals(totals: Totals): StoredTotals {
     }
   }
   const crossing = totals.crossing.map((grant) => ({ ...grant, row: grant.row.key, person: people.of(grant.person) }));
-  const rows = all.map(
-    ({
-      key,
-      id,
-      peak,
-      peakAtMs,
-      seatMs,
-      fullMs,
-      unknownMs,
-      counts,
-      isNamed,
-      waits,
-      levels,
-      demands,
-      needs,
-      longHolds,
-      series,
-    }) => ({
-      ...{ key, id, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, isNamed, waits },
-      levels: [...levels],
-      demands: [...demands],
-      needs: needs.store(),
-      longHolds: [...longHolds.values()],
-      series: series.map(({ length }) => length),
-    }),
-  );
+  let seriesAt = 0;
+  const rows = all.map((row, at): StoredRow => {
+    const { key, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, isNamed, waits } = row;
+    return {
+      ...{ key, peak, peakAtMs, seatMs, fullMs, unknownMs, counts, isNamed, waits },
+      levels: [...row.levels],
+      demands: [...row.demands],
+      needs: row.needs.store(),
+      longHolds: [...row.longHolds.values()],
+      series: row.series.map(({ length }) => {
+        seriesAt += length;
+        return [seriesAt - length, seriesAt];
+      }),
+      usesAt: usesAt[at]!,
+    };
+  });
+  const groups = new Numbering<string>();
+  const fields = people.all.flatMap((one) => [
+    texts.of(one.user),
+    texts.of(one.project),
+    groups.of(JSON.stringify(one.groups)),
+  ]);
   return {
-    pools: { rows, skipped: totals.skipped, missing: totals.missing, lost: totals.lost },
-    people: { people: people.all, texts: texts.all, crossing },
+    pools: { ids: all.map(({ id }) => id), skipped: totals.skipped, missing: totals.missing, lost: totals.lost },
+    rows: rows.map((row) => JSON.stringify(row)).join('\n'),
+    people: { people: fields, groups: groups.all.map((text) => JSON.parse(text)), texts: texts.all, crossing },
     uses: numbers.end(),
     series: joined(all.flatMap(({ series }) => series)),
   };
 }
 
 /** Adds the totals of the stretch that follows. */
-export function addStored(totals: Totals, { pools, people, uses, series }: StoredTotals): void {
+export function addStored(totals: Totals, stretch: StoredTotals, scope?: FeatureScope): void {
+  const { pools, people, uses, series } = stretch;
   totals.skipped += pools.skipped;
   totals.missing += pools.missing;
   const lostBefore = totals.lost;
   totals.lost = addLost(lostBefore, pools.lost);
-  let at = 0;
-  const rows = pools.rows.map((stored) => {
-    const row = totals.row(stored.key, stored.id);
+  const lines = stretch.rows.split('\n');
+  const rows = new Map<string, { readonly row: RowTotals; readonly usesAt: number }>();
+  for (const [at, id] of pools.ids.entries()) {
+    if (!isInScope(id, scope)) continue;
+    const stored: StoredRow = JSON.parse(lines[at]!);
+    const row = totals.row(stored.key, id);
     row.add(stored);
     row.isNamed ||= stored.isNamed;
     row.needs.add(stored.needs);
     for (const [fromMs, count] of stored.counts) row.noteCount(fromMs, count);
-    for (const length of stored.series) {
-      if (series !== undefined) row.series.push(series.subarray(at, at + length));
-      at += length;
-    }
-    return row;
-  });
+    if (series !== undefined) for (const [from, to] of stored.series) row.series.push(series.subarray(from, to));
+    rows.set(stored.key, { row, usesAt: stored.usesAt });
+  }
   if (people === undefined || uses === undefined) return;
-  const numbers = new VarintReader(uses);
-  const known = Array<Person | undefined>(people.people.length);
-  const personOf = (number: number, row: RowTotals): Person => {
-    if (row.isNamed) return totals.person(people.people[number]!, row);
-    known[number] ??= totals.person(people.people[number]!);
-    return known[number];
-  };
-  for (const row of rows) addUses(row, numbers, { totals, personOf, texts: people.texts });
+  const context = { totals, personOf: personLookup(totals, people), texts: people.texts };
+  for (const { row, usesAt } of rows.values()) addUses(row, new VarintReader(uses, usesAt), context);
   for (const grant of people.crossing) {
     const lostMs = lostMsOf(lostBefore, grant.isBorrow) + grant.lostMs;
-    const row = totals.rows.get(grant.row)!;
-    totals.noteEnd({ ...grant, lostMs, row, person: personOf(grant.person, row) });
+    const row = rows.get(grant.row)?.row;
+    if (row !== undefined) totals.noteEnd({ ...grant, lostMs, row, person: context.personOf(grant.person, row) });
   }
+}
+
+function personLookup(totals: Totals, { people, groups, texts }: StoredPeople): UseContext['personOf'] {
+  const stored = (at: number): Person => ({
+    user: texts[people[at]!]!,
+    project: texts[people[at + 1]!]!,
+    groups: groups[people[at + 2]!]!,
+  });
+  const known = Array<Person | undefined>(people.length / personFields);
+  return (number, row) => {
+    if (row.isNamed) return totals.person(stored(personFields * number), row);
+    known[number] ??= totals.person(stored(personFields * number));
+    return known[number];
+  };
 }
 
 /** What the numbers of stored uses stand for, and where they are added. */

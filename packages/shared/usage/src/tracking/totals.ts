@@ -198,6 +198,11 @@ const otherFeatures: RowId = { feature: othersName, version: '' };
 const keyOf = ({ user, project, groups }: Person): string =>
   `${user.length} ${project.length} ${user}${project}${groups.join('\n')}`;
 
+const isSame = ({ project, groups }: Person, other: Person): boolean =>
+  project === other.project &&
+  groups.length === other.groups.length &&
+  groups.every((group, at) => group === other.groups[at]);
+
 /** A grant that has ended. */
 export interface EndedGrant {
   readonly row: RowTotals;
@@ -238,7 +243,9 @@ export class Totals {
   missing = 0;
   lost: LostTime = noLostTime;
   readonly names: Names;
-  readonly #people = new Map<string, Person>();
+  /** The first person of each user. Most users have one project and one set of groups, and need no key. */
+  readonly #firstPeople = new Map<string, Person>();
+  readonly #otherPeople = new Map<string, Person>();
   #uses = 0;
   #otherHosts = 0;
 
@@ -260,9 +267,19 @@ export class Totals {
     const isNamed = row?.isNamed === true;
     if (!names.isWanted(user) && !isNamed) return this.#othersIn(groups);
     const person = { user: isNamed ? user : names.user(user), project: names.project(project), groups };
-    const key = keyOf(person);
-    if (this.#people.size < names.limits.usesMax) return entryOf(this.#people, key, () => person);
-    return this.#people.get(key) ?? this.#fold(person);
+    const isFull = this.#firstPeople.size + this.#otherPeople.size >= names.limits.usesMax;
+    return this.#known(person) ?? (isFull ? this.#fold(person) : this.#add(person));
+  }
+
+  #known(person: Person): Person | undefined {
+    const first = this.#firstPeople.get(person.user);
+    return first === undefined || isSame(first, person) ? first : this.#otherPeople.get(keyOf(person));
+  }
+
+  #add(person: Person): Person {
+    if (this.#firstPeople.has(person.user)) this.#otherPeople.set(keyOf(person), person);
+    else this.#firstPeople.set(person.user, person);
+    return person;
   }
 
   addHost(use: Use, host: string): void {
@@ -287,7 +304,7 @@ export class Totals {
   /** Groups are never folded: the policy limits them. */
   #othersIn(groups: readonly string[]): Person {
     const person = { user: othersName, project: othersName, groups };
-    return entryOf(this.#people, keyOf(person), () => person);
+    return this.#known(person) ?? this.#add(person);
   }
 
   noteEnd(grant: EndedGrant): void {

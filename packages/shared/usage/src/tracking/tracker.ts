@@ -1,9 +1,10 @@
 import { isComplete } from '../records/complete-records.ts';
-import type { TimeSpan } from '../records/selection.ts';
+import { isAbout, type TimeSpan } from '../records/selection.ts';
 import { openEndMsMax } from '../time/open-end.ts';
 import { type Gap, isOutage, type PlacedRecord } from '../time/timeline.ts';
 import { Books, type EventListener } from './books.ts';
 import { DemandTracker } from './demand-tracker.ts';
+import type { FeatureScope } from './feature-scope.ts';
 import type { Gauge } from './gauge.ts';
 import { addLost, type LostTime } from './lost-time.ts';
 import { joinReplacedVersions } from './replaced-versions.ts';
@@ -27,8 +28,9 @@ export interface TrackerOptions {
   readonly bucketMs?: number | undefined;
   /** Counts only the figures of pools, which is faster. */
   readonly isWithoutPeople?: boolean;
-  /** Counts only these people, which is faster. The figures of pools are still everybody's. */
+  /** Follows only these people's grants, which is faster. Their events are complete, but the totals are not. */
   readonly isUser?: ((user: string) => boolean) | undefined;
+  readonly scope?: FeatureScope;
   /** The totals will be added to those of the time before `state`, so they need no rows for idle features. */
   readonly isContinuation?: boolean;
   readonly onEvent?: EventListener | undefined;
@@ -68,7 +70,7 @@ export class Tracker {
   constructor(options: TrackerOptions) {
     const { state = initialState } = options;
     this.#options = options;
-    this.#books = new Books(state);
+    this.#books = new Books(state, options);
     this.#seats = new SeatTracker(this.#books, state);
     this.#demand = new DemandTracker(this.#books, state);
     [this.#licenses, this.#policy, this.#isPartial] = [state.licenses, state.policy, state.isPartial === true];
@@ -205,14 +207,14 @@ export class Tracker {
 
   /** Begins to count. */
   #open(): void {
-    const { span, totals, bucketMs = quarterMs, isWithoutPeople, isUser, onEvent } = this.#options;
+    const { span, totals, bucketMs = quarterMs, isWithoutPeople, onEvent } = this.#options;
     this.#isOpen = true;
     const atMs = Math.max(span.fromMs, this.#atMs ?? span.fromMs);
     const { gauges } = this.#books;
     gauges.followTo(atMs);
     gauges.open({ totals, fromMs: atMs, bucketMs }, this.#areCountsNoted ? gauges.busy : gauges.all);
     this.#areCountsNoted = true;
-    if (!isWithoutPeople) Object.assign(this.#books, { totals, isUser, onEvent });
+    if (!isWithoutPeople) Object.assign(this.#books, { totals, onEvent });
     this.#seats.settle(atMs);
   }
 
@@ -254,6 +256,8 @@ export class Tracker {
   }
 
   #apply(record: PlacedRecord, atMs: number): void {
+    // A wait may end with a record of another feature.
+    if ('feature' in record && !('place' in record) && !isAbout(record, this.#books.scope)) return;
     if (record.kind === 'granted' || record.kind === 'borrowed') this.#demand.granted(record, atMs);
     if ('inUse' in record) {
       this.#seats.take(record, atMs);

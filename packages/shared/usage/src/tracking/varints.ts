@@ -5,6 +5,10 @@ export class VarintWriter {
   #bytes = new Uint8Array(0);
   #length = 0;
 
+  get length(): number {
+    return this.#length;
+  }
+
   put(value: number): void {
     if (this.#length + integerBytesMax > this.#bytes.length) {
       const bytes = new Uint8Array(2 * this.#length + 8 * integerBytesMax);
@@ -24,10 +28,11 @@ export class VarintWriter {
 /** Reads what a {@link VarintWriter} wrote. */
 export class VarintReader {
   readonly #bytes: Uint8Array;
-  #at = 0;
+  #at: number;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, at = 0) {
     this.#bytes = bytes;
+    this.#at = at;
   }
 
   get isDone(): boolean {
