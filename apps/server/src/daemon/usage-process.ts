@@ -14,8 +14,8 @@ import { jsonPieces } from './json-pieces.ts';
 
 /** Limits of the reader process. If it exceeds the time or the memory, it is killed and its requests fail. */
 export const readerLimits = { ms: 120_000, heapMiB: 1_024, answerBytes: 16 * 1024 * 1024 } as const;
-/** The process ends after this long without a request, and frees its memory. */
-const idleMs = 30_000;
+/** The process ends after this long without a request, and frees its memory. An open console asks once a minute. */
+const idleMs = 120_000;
 /** A request is written in parts of about this length. */
 const writeChars = 65_536;
 
