@@ -80,7 +80,7 @@ const full: Plan = {
   service: { grants: 10_000, rounds: 5 },
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
-  largeSite: { large: largeSite, small: tenthOf(largeSite), itemSeconds: 60, summarySeconds: 600 },
+  largeSite: { large: largeSite, small: tenthOf(largeSite), itemSeconds: 60, summarySeconds: 600, startSeconds: 60 },
   office: { customers: 50_000, rounds: 5 },
   // Each holder sends one heartbeat in 75 s.
   hosting: { customers: 10_000, awake: 2_000, restMs: 75_000, rounds: 7, checkouts: 100, wakeUps: 9 },
@@ -150,7 +150,12 @@ const tiny: Plan = {
   service: { grants: 20, rounds: 1 },
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
-  largeSite: { ...quick.largeSite, large: { ...tenthOf(tenthOf(largeSite)), days: 70 }, small: undefined },
+  largeSite: {
+    ...quick.largeSite,
+    large: { ...tenthOf(tenthOf(largeSite)), days: 70 },
+    small: undefined,
+    startSeconds: 0,
+  },
   office: { customers: 100, rounds: 1 },
   hosting: { customers: 20, awake: 4, restMs: 100, rounds: 1, checkouts: 5, wakeUps: 3 },
 };

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { launchChromium, needsChromium } from '@lic/support/chromium';
 import { spread } from '@lic/support/quantiles';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { sleep } from '@lic/support/waiting';
 import { type Report, shownNumber } from '../report/report.ts';
 import { changingCommands, readingCommands, reportCommands } from './commands.ts';
 import { type GeneratedSite, generateSite } from './generate-site.ts';
@@ -23,6 +24,8 @@ export interface LargeSitePlan {
   readonly itemSeconds: number;
   /** The same for the first report, which summarizes the whole usage record. */
   readonly summarySeconds: number;
+  /** Each server summarizes its record a minute after its start. The other items wait this long, and for that. */
+  readonly startSeconds: number;
   /** Selects items by their names. Default: all. */
   readonly items?: RegExp;
   /** A directory that keeps the generated sites for later runs. */
@@ -40,6 +43,7 @@ async function siteIn(parent: string, size: SiteSize): Promise<[directory: strin
   return [directory, JSON.parse(await readFile(file, 'utf8'))];
 }
 
+/** Yields the measurement of the first report, and then those of the items. */
 async function* measureSite(
   size: SiteSize,
   items: readonly Item[],
@@ -51,8 +55,11 @@ async function* measureSite(
   const facts = Object.entries({ ...size, records, 'characters of policy': policyChars });
   report.note(`large-site     ${facts.map(([name, count]) => `${shownNumber(count)} ${name}`).join(', ')}`);
   await using site = await RunningSite.start(directory, generated);
-  for (const item of items)
-    yield await measureItem(item, site, 1_000 * (item === firstReport ? plan.summarySeconds : plan.itemSeconds));
+  const started = sleep(1_000 * plan.startSeconds);
+  yield await measureItem(firstReport, site, 1_000 * plan.summarySeconds);
+  await started;
+  await site.untilReadersRest();
+  for (const item of items) yield await measureItem(item, site, 1_000 * plan.itemSeconds);
 }
 
 /** Times every command, route and page on a small and a large site. */
@@ -67,9 +74,9 @@ export async function measureLargeSite(plan: LargeSitePlan, report: Report): Pro
 
   const small: Measurement[] = [];
   if (plan.small !== undefined)
-    for await (const measured of measureSite(plan.small, items, { plan, report })) small.push(measured);
+    for await (const measured of measureSite(plan.small, chosen, { plan, report })) small.push(measured);
   const rows: Row[] = [];
-  for await (const large of measureSite(plan.large, items, { plan, report })) {
+  for await (const large of measureSite(plan.large, chosen, { plan, report })) {
     if (rows.length === 0) report.note(heading);
     const row = { item: items[rows.length]!, small: small[rows.length] ?? large, large };
     rows.push(row);

@@ -54,12 +54,12 @@ export const viewsLeftOut: Readonly<Record<string, readonly string[]>> = { 'it n
 
 /**
  * Runs in the page. Resolves when the view is shown, and nothing has been loading for three painted frames. Its value is
- * the text of an error, if the view shows one.
+ * the text of an error, if the view shows one. It does not wait for the card of estimates, which shows its progress.
  */
 const untilUsable = `new Promise((resolve) => {
   let idleFrames = 0;
   const look = () => {
-    const isIdle = document.querySelector('[type=search]') !== null && document.querySelector('[aria-busy=true]') === null;
+    const isIdle = document.querySelector('[type=search]') !== null && document.querySelector('[aria-busy=true]:not(section:has(> .spread > progress) *)') === null;
     idleFrames = isIdle ? idleFrames + 1 : 0;
     if (idleFrames <= 3) requestAnimationFrame(look);
     else resolve(document.querySelector('main .loaded > [role=alert]')?.textContent ?? undefined);

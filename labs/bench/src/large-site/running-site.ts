@@ -111,6 +111,16 @@ export class RunningSite implements AsyncDisposable {
     await until('the primary is the leader', leads, { boundMs: settledMsMax });
   }
 
+  /** Waits until the processes that read the usage record have nothing to do. */
+  async untilReadersRest(): Promise<void> {
+    const rest = async (): Promise<boolean> => {
+      const beforeMs = this.counters().readersCpuMs;
+      await sleep(idle.periodMs);
+      return this.counters().readersCpuMs === beforeMs;
+    };
+    await until('the readers rest', rest, { boundMs: settledMsMax });
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     // The group includes the readers.
     for (const pid of this.#runningPids()) process.kill(-pid, 'SIGKILL');
