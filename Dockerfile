@@ -1,4 +1,4 @@
-# One license server, with its configuration at /etc/lic/config.yaml. See docs/operations/install.md.
+# One license server, with its configuration at /etc/lic/config.yaml. See docs/run/install.md.
 FROM node:26-bookworm AS build
 WORKDIR /src
 COPY . .

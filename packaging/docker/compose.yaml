@@ -1,5 +1,5 @@
 # Three servers with a sample license, for a trial. In production each server has a machine of its own,
-# and --new is passed only at its first start. See docs/operations/install.md.
+# and --new is passed only at its first start. See docs/run/install.md.
 x-server: &server
   build: ../..
   depends_on:

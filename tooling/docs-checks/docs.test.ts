@@ -42,7 +42,7 @@ it('the README links to at most 20 pages', () => {
 const aboutReleases = [
   '.changeset/',
   'CHANGELOG.md',
-  'docs/guides/upgrading.md',
+  'docs/run/upgrading.md',
   'docs/reference/versions.md',
   'labs/e2e/src/released/samples/README.md',
 ];
@@ -55,11 +55,11 @@ it('only the pages about releases name a version of lic', () => {
       const numbers = readFileSync(join(root, document), 'utf8').match(/\d+(\.\d+)+/g) ?? [];
       return numbers.filter((number) => names.has(number)).map((version) => `${document}: ${version}`);
     });
-  expect(found, 'move these to docs/guides/upgrading.md or docs/reference/versions.md').toEqual([]);
+  expect(found, 'move these to docs/run/upgrading.md or docs/reference/versions.md').toEqual([]);
 });
 
 /** The pages that describe the all-in-one package. */
-const aboutAllInOne = [...aboutReleases, 'docs/operations/install.md', 'docs/reference/packages.md'];
+const aboutAllInOne = [...aboutReleases, 'docs/run/install.md', 'docs/reference/packages.md'];
 
 it('the manual, the packages and the examples import the separate packages, not the all-in-one package', () => {
   const allInOnePath = /from 'lic(\/\w+)?'|`lic\/(node|testing|vendor)`/;

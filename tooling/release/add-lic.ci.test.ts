@@ -83,7 +83,7 @@ function newMachine({ name, program, node = 'node' }: Manager) {
     project,
     run,
     /** Runs a block of install.md, which is written for pnpm. */
-    follow: (block: string) => run(codeBlock('docs/operations/install.md', `sh ${block}`).replaceAll('pnpm', name)),
+    follow: (block: string) => run(codeBlock('docs/run/install.md', `sh ${block}`).replaceAll('pnpm', name)),
     evaluate(source: string, directory = '.') {
       write(join(project, directory, 'program.mjs'), source);
       return run(`${node} program.mjs`, directory);
@@ -183,7 +183,7 @@ describe.for(managers)('$title', { tags: 'long' }, (manager) => {
   it('installs the parts of a server, which form a triad', async () => {
     const machine = machineWithRelease(manager);
     await machine.follow('add-server-app');
-    const sign = codeBlock('docs/guides/build-a-server.md', 'js sign.mjs');
+    const sign = codeBlock('docs/run/custom/build-a-server.md', 'js sign.mjs');
     write(join(machine.project, 'sign.mjs'), sign.replace('7411', String(await freeBasePort())));
     expect(await machine.evaluate(runOwnServers)).toBe('duplicates: []\njoined\n');
   });
@@ -214,7 +214,7 @@ it("the README's commands install the client", async () => {
 });
 
 describe('without the script', () => {
-  const command = codeBlock('docs/operations/install.md', 'sh client-alone');
+  const command = codeBlock('docs/run/install.md', 'sh client-alone');
 
   it('npm installs the tarballs of one command, though it may look up their names', async () => {
     const machine = machineWithRelease(npm, '.');

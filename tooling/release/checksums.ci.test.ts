@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { root } from '../workspace/process.mjs';
 import { writeChecksums } from './checksums.mjs';
 
-const page = readFileSync(join(root, 'docs/operations/install.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/run/install.md'), 'utf8');
 const [, verify = 'false'] = /```sh verify\n(.*?)```/s.exec(page) ?? [];
 
 let directory: TemporaryDirectory;

@@ -1,4 +1,4 @@
-// SHA256SUMS and its signature. docs/operations/install.md says how to verify them.
+// SHA256SUMS and its signature. docs/run/install.md says how to verify them.
 import { rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { attach, StepError } from '../workspace/process.mjs';

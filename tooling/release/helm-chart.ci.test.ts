@@ -11,7 +11,7 @@ import { chartManifest, packChart } from './helm-chart.mjs';
 it("with the values of the Kubernetes page, the release's chart renders as that of a clone", async ({ skip }) => {
   skip(helm.missing() !== '', helm.missing());
   await using directory = await TemporaryDirectory.make();
-  const page = readFileSync(join(root, 'docs/operations/kubernetes.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs/run/kubernetes.md'), 'utf8');
   write(directory.at('values.yaml'), /```yaml.*?\n(.*?)```/s.exec(page)?.[1] ?? '');
   const render = (chart: string) => outputOf([helm.path, 'template', 'lic', chart, '-f', directory.at('values.yaml')]);
   const [archive = ''] = await packChart(directory.path);

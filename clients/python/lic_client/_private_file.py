@@ -1,4 +1,4 @@
-"""Creates private files, on Windows by an ACL (docs/guides/windows.md, Private files)."""
+"""Creates private files, on Windows by an ACL (docs/run/windows.md, Private files)."""
 
 from __future__ import annotations
 

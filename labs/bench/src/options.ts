@@ -21,7 +21,7 @@ export const benchOptions = {
   render: { type: 'boolean' },
 } as const;
 
-/** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
+/** The parts that docs/internals/benchmarks.md and docs/run/sizing.md show. */
 const docsParts = [
   'throughput',
   'kills',

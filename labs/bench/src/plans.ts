@@ -111,7 +111,7 @@ const quick: Plan = {
   hosting: { ...full.hosting, customers: 1_000, awake: 200 },
 };
 
-/** The run for docs/internals/benchmarks.md and docs/operations/sizing.md. */
+/** The run for docs/internals/benchmarks.md and docs/run/sizing.md. */
 const docs: Plan = {
   ...quick,
   throughput: { rounds: 7, seconds: 0.5, loads: full.throughput.loads, perSecond: 0 },

@@ -228,13 +228,13 @@ it("runs an agent for one build, and exits with the build's exit code", { timeou
   expect((await runLic(['agent', '--', 'no-such-program'])).code).toBe(127);
 });
 
-const page = readFileSync(new URL('../../../docs/guides/product/run-and-agent.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/embed/run-and-agent.md', import.meta.url), 'utf8');
 /** The example of the page in this language. */
 const exampleIn = (language: string): string => new RegExp(`\`\`\`${language}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
 const missing = (command: string): string => (spawnSync('which', [command]).status === 0 ? '' : ` (needs ${command})`);
 
 it.skipIf(missing('python3'))(
-  `docs/guides/product/run-and-agent.md has a client in Python${missing('python3')}`,
+  `docs/embed/run-and-agent.md has a client in Python${missing('python3')}`,
   {
     timeout,
   },
@@ -258,7 +258,7 @@ it.skipIf(missing('python3'))(
 );
 
 it.skipIf(missing('socat'))(
-  `docs/guides/product/run-and-agent.md has a client in a shell${missing('socat')}`,
+  `docs/embed/run-and-agent.md has a client in a shell${missing('socat')}`,
   { timeout },
   async () => {
     await withAgent(async () => {

@@ -44,7 +44,7 @@ class BusyUser implements AsyncDisposable {
   }
 }
 
-it('docs/guides/vendor/mailed-files.md: three years of one customer without a denial', {
+it('docs/sell/mailed-files.md: three years of one customer without a denial', {
   timeout: 600_000,
 }, async () => {
   const machines = ['lic1', 'lic2', 'lic3'];

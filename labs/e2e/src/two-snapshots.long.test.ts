@@ -54,7 +54,7 @@ it('the third server is continued from if it starts first, and keeps its data if
   for (const name of restored)
     expect(await readdir(triad.dataOf(name))).toContainEqual(expect.stringMatching(/^log-aside-\d{8}T\d{6}Z$/));
 
-  // The steps of "Copies of the log" in docs/operations/failures.md bring the history without the borrow back.
+  // The steps of "Copies of the log" in docs/run/failures.md bring the history without the borrow back.
   const [kept = '', ...others] = serverNames;
   const inData = (name: string) => join(triad.dataOf(kept), name);
   await killAll();

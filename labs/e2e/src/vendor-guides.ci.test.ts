@@ -36,7 +36,7 @@ async function check(stage: GuideStage, name: string, before = ''): Promise<stri
 
 const keyIn = (text: string): string => /\w{5}(?:-\w{5}){4}/.exec(text)?.[0] ?? expect.unreachable(text);
 
-it('docs/guides/vendor/office.md: three customers with keys', { timeout: 120_000 }, async () => {
+it('docs/sell/office.md: three customers with keys', { timeout: 120_000 }, async () => {
   await using stage = await GuideStage.open('vendor/office.md', ['office', 'home', 'hosting', 'example']);
   await setUpOffice(stage);
   const activate = (key: string) => stage.sh('home', stage.block('activate').replace('KEY', key));
@@ -81,7 +81,7 @@ it('docs/guides/vendor/office.md: three customers with keys', { timeout: 120_000
   expect(stage.unused).toEqual(new Set());
 });
 
-it('docs/guides/vendor/subscriptions.md: from the first invoice to a cancellation', {
+it('docs/sell/subscriptions.md: from the first invoice to a cancellation', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {

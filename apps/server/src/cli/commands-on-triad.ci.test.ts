@@ -210,10 +210,10 @@ it("explains the outcome of another user's checkout without taking a seat", { ti
   expect((await lic('policy', 'apply', await written(), ...here())).code).toBe(0);
 });
 
-it('uses up units of a metered feature as docs/guides/vendor/licenses.md shows', { timeout }, async () => {
+it('uses up units of a metered feature as docs/sell/licenses.md shows', { timeout }, async () => {
   const metered = await sign('m', [{ name: 'render', version: '1.0', count: 100, metered: 'month' }]);
   expect(await json('reload', directory.at('a.lic'), metered)).toMatchObject({ code: 0 });
-  const page = await readFile(new URL('../../../../docs/guides/vendor/licenses.md', import.meta.url), 'utf8');
+  const page = await readFile(new URL('../../../../docs/sell/licenses.md', import.meta.url), 'utf8');
   const steps = consoleSteps(page, 'metered');
   expect(steps).toHaveLength(4);
   for (const [command, ...lines] of steps) {

@@ -23,7 +23,7 @@ it('docs/reference/configuration.md has examples that can be used', () => {
   expect(parseServerConfig(examples[0] ?? '', 'example')).toMatchObject({ failbackAfter: 60_000, lease: 120_000 });
 });
 
-it('docs/operations/etcd.md has examples that can be used', () => {
+it('docs/run/etcd.md has examples that can be used', () => {
   const text = page('operations/etcd.md');
   const written = [...text.matchAll(/```yaml\n(.*?)```/gs)].map(([, yaml = '']) => yaml.replaceAll(/^ {3}/gm, ''));
   expect(written).toHaveLength(2);
@@ -62,7 +62,7 @@ it('docs/reference/notices.md has all notices as they are declared', () => {
   expectGenerated('reference/notices.md', 'notices', [...head, ...rows].join('\n'));
 });
 
-it('docs/operations/monitoring.md has an example of alerts that can be used', () => {
+it('docs/run/monitoring.md has an example of alerts that can be used', () => {
   const [yaml = ''] = /^alerts:\n.*?(?=```)/ms.exec(page('operations/monitoring.md')) ?? [];
   const { alerts } = parseServerConfig(`${examples[0]}${yaml}`, 'example');
   expect(alerts).toMatchObject({

@@ -13,7 +13,7 @@ it('needs only the issuer, the client and a role', () => {
 });
 
 it("takes the guide's examples", () => {
-  const page = readFileSync(new URL('../../../../docs/guides/administrator/sign-in.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/run/seats/sign-in.md', import.meta.url), 'utf8');
   const examples = [...page.matchAll(/```yaml\n(.*?)```/gs)].map(([, text = '']) => parseYaml(text).signIn);
   expect(examples.map(parse)).toMatchObject(examples);
   expect(examples).toHaveLength(4);

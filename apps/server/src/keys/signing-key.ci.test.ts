@@ -93,9 +93,9 @@ it.skipIf(whyNoOpenssl !== '')(`a protected key round-trips through OpenSSL${why
   }
 });
 
-it.skipIf(whyNoOpenssl !== '')(`the script in docs/guides/vendor/keys.md signs${whyNoOpenssl}`, async () => {
+it.skipIf(whyNoOpenssl !== '')(`the script in docs/sell/keys.md signs${whyNoOpenssl}`, async () => {
   await lic('keygen', '-o', directory.at('v'), '--alg', 'RSA-PSS');
-  const page = readFileSync(new URL('../../../../docs/guides/vendor/keys.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/sell/keys.md', import.meta.url), 'utf8');
   const [, script = ''] = /```sh sign-with-hsm\n(.*?)```/s.exec(page) ?? [];
   await writeFile(directory.at('v', 'sign-with-hsm'), script, { mode: 0o755 });
   expect(await sign('vendor.pub', '--signer', `cd "${directory.at('v')}" && ./sign-with-hsm`)).toMatchObject({

@@ -4,7 +4,7 @@ import { builtJar, compileJava, shortRun } from '@lic/support/java-build';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
 
-const page = 'docs/guides/product/fast-start.md';
+const page = 'docs/embed/fast-start.md';
 
 /** The page's code block that has this name after its language. */
 async function recipe(name: string): Promise<string> {

@@ -7,7 +7,7 @@ import type { Run } from './run.ts';
 import { costsOf, withSizing } from './sizing.ts';
 
 const page = 'docs/internals/benchmarks.md';
-const sizing = 'docs/operations/sizing.md';
+const sizing = 'docs/run/sizing.md';
 const directory = 'docs/internals/benchmarks';
 const results = `${directory}/results.json`;
 

@@ -3,7 +3,7 @@ import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';
 import { withSizing } from './sizing.ts';
 
-const page = readFileSync(inRepository('docs/operations/sizing.md'), 'utf8');
+const page = readFileSync(inRepository('docs/run/sizing.md'), 'utf8');
 
 /** The rows of the table that begins with this heading, as numbers. */
 function rowsBelow(heading: string): readonly (readonly number[])[] {
@@ -22,7 +22,7 @@ it('computes the examples with the formulas of the page', () => {
   expect(withSizing(page, { ...costs, idle: 40 }), 'limited by CPU').toContain('| 200 | 1,500 | 500 |');
 });
 
-it('docs/operations/sizing.md says how many seats splitting costs', () => {
+it('docs/run/sizing.md says how many seats splitting costs', () => {
   const rows = rowsBelow('People | triads');
   expect(rows.length).toBeGreaterThan(1);
   for (const [people = 0, triads = 1, each, together] of rows) {

@@ -2,7 +2,7 @@ import { table, withPart } from './markdown.ts';
 import { shownNumber } from './report.ts';
 import { type RowQuery, type Run, rowOf } from './run.ts';
 
-/** The name of each cost in docs/operations/sizing.md, with its unit and its meaning. */
+/** The name of each cost in docs/run/sizing.md, with its unit and its meaning. */
 const meanings = [
   ['server', 'MB', 'peak memory of a server without clients'],
   ['idle', 'ms', 'CPU time per second of a server without clients'],
@@ -46,7 +46,7 @@ export function costsOf(run: Run): Costs {
   };
 }
 
-/** Replaces the generated parts of docs/operations/sizing.md. Throws if the page lacks their markers. */
+/** Replaces the generated parts of docs/run/sizing.md. Throws if the page lacks their markers. */
 export function withSizing(page: string, costs: Costs): string {
   const parts = { costs: costTable, sites: siteTable, hosting: hostingTable };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(costs)), page);

@@ -20,7 +20,7 @@ export interface SizingPlan {
 const busyClients = 16;
 const busySeconds = 2;
 
-/** Measures the costs in docs/operations/sizing.md that no other part measures. */
+/** Measures the costs in docs/run/sizing.md that no other part measures. */
 export async function measureUnitCosts({ clients: wanted, periodMs }: SizingPlan, report: Report): Promise<void> {
   const count = connectionsAllowed(wanted);
   const features = [{ name: 'compare', version: '12.0', count: count + busyClients }];

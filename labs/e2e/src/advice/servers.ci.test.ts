@@ -1,4 +1,4 @@
-// The advice for lost data, duplicate identities and wrong clocks, and the commands of docs/operations/failures.md.
+// The advice for lost data, duplicate identities and wrong clocks, and the commands of docs/run/failures.md.
 import { Cluster, type ClusterServer, usageDirectory, usageFilesOf } from '@lic/simulator';
 import { describe, expect, it } from 'vitest';
 import { ClusterTerminal } from './cluster-terminal.ts';

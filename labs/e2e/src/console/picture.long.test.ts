@@ -18,5 +18,5 @@ it.skipIf(needsChromium !== '')(`the address that the demo prints opens its over
   await tab.shows('Service is healthy');
   await tab.loaded();
   if (isGenerating)
-    await tab.page.screenshot({ path: join(import.meta.dirname, '../../../../docs/guides/administrator/console.png') });
+    await tab.page.screenshot({ path: join(import.meta.dirname, '../../../../docs/run/seats/console.png') });
 });

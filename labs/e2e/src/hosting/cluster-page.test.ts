@@ -4,7 +4,7 @@ import { quorumOfStandbys, selectReceived } from '@lic/support/postgres';
 import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';
 
-const page = readFileSync(inRepository('docs/guides/vendor/hosting.md'), 'utf8');
+const page = readFileSync(inRepository('docs/sell/hosting.md'), 'utf8');
 
 it("the manual's configurations of HAProxy are those that the tests run", () => {
   const shipped = readFileSync(inRepository('packaging/hosting/haproxy.cfg'), 'utf8');

@@ -55,7 +55,7 @@ class Reader {
   }
 }
 
-it('docs/guides/vendor/hosting.md: a seat, its console, a backup, and the move to PostgreSQL', async ({ skip }) => {
+it('docs/sell/hosting.md: a seat, its console, a backup, and the move to PostgreSQL', async ({ skip }) => {
   await using stage = await GuideStage.open('vendor/hosting.md', ['acme', 'home']);
   const reader = new Reader(stage);
   const exported = await stage.sh('acme', `${stage.block('profile')}node -p 'JSON.stringify(process.env)'`);

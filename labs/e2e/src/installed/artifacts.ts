@@ -10,7 +10,7 @@ export const repository = join(import.meta.dirname, '../../../..');
 
 /** The shell commands of install.md in the code block of this name. */
 export function installCommands(name: string): string {
-  const page = readFileSync(join(repository, 'docs/operations/install.md'), 'utf8');
+  const page = readFileSync(join(repository, 'docs/run/install.md'), 'utf8');
   const block = page.split('```').find((text) => text.startsWith(`sh ${name}\n`));
   if (block === undefined) throw new Error(`install.md has no block ${name}`);
   return block.slice(block.indexOf('\n') + 1);

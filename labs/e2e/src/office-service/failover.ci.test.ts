@@ -11,7 +11,7 @@ import { freePorts, writeCertificates } from '../operations/haproxy.ts';
 import { BusyVendor } from './busy-vendor.ts';
 import { ServedOffice } from './served-office.ts';
 
-const guide = readFileSync(inRepository('docs/guides/vendor/service.md'), 'utf8');
+const guide = readFileSync(inRepository('docs/sell/service.md'), 'utf8');
 /** The guide's bound for the repeat of a failed request, from the promotion. */
 const recoveryMsMax = 5_000;
 

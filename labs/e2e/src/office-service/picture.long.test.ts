@@ -18,6 +18,6 @@ it.skipIf(needsChromium !== '')(`what the office's demo prints leads to a custom
   expect(await tab.flaws()).toEqual([]);
   expect(await tab.openCustomer(await printed('license key is'))).toContain('in use');
   expect(await tab.flaws()).toEqual([]);
-  const path = join(import.meta.dirname, '../../../../docs/guides/vendor/office.png');
+  const path = join(import.meta.dirname, '../../../../docs/sell/office.png');
   if (isGenerating) await tab.page.screenshot({ path, fullPage: true });
 });

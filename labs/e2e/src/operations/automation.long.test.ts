@@ -1,4 +1,4 @@
-// The script of docs/operations/automation.md, run twice against three real servers.
+// The script of docs/run/automation.md, run twice against three real servers.
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand } from '@lic/support/lic-process';

@@ -41,7 +41,7 @@ function provide(site: Site): Promise<unknown> {
   });
 }
 
-it('docs/operations/containers.md leads to a monitored triad of containers', { timeout: buildMsMax }, async ({
+it('docs/run/containers.md leads to a monitored triad of containers', { timeout: buildMsMax }, async ({
   skip,
 }) => {
   const missing = whyNoDebian ?? missingForMachines();
@@ -85,7 +85,7 @@ it('docs/operations/containers.md leads to a monitored triad of containers', { t
   await site.serves();
 });
 
-it('Compose accepts the file of docs/operations/containers.md', async ({ skip }) => {
+it('Compose accepts the file of docs/run/containers.md', async ({ skip }) => {
   skip((await sh('command -v docker-compose || true', '/')) === '', 'needs docker-compose');
   expect(await sh(`docker-compose -f - config --services <<'EOF'\n${block('compose')}EOF`, '/')).toBe('lic\n');
 });

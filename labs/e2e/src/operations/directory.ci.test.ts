@@ -15,7 +15,7 @@ import { named } from './page.ts';
 
 const timeout = 300_000;
 const missing = whyNoSlapd === undefined ? needsChromium : ` (${whyNoSlapd})`;
-const guide = await readFile(new URL('../../../../docs/guides/administrator/directory.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../docs/run/seats/directory.md', import.meta.url), 'utf8');
 const [guideConfig = '', guidePolicy = ''] = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
 const policy = guidePolicy.replace('ou=groups,dc=example,dc=com', slapdBase);
 const everybody = Array.from({ length: 50_000 }, (_, at) => `user${at}`);

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
 import { builtImage, whyNoImage, withBuildah } from './image.ts';
 
-it('the command of docs/operations/containers.md builds an image whose user runs lic', { timeout: buildMsMax }, async ({
+it('the command of docs/run/containers.md builds an image whose user runs lic', { timeout: buildMsMax }, async ({
   skip,
 }) => {
   skip(whyNoImage !== undefined, whyNoImage);

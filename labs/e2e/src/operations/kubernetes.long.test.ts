@@ -57,7 +57,7 @@ async function expectSeatKept(): Promise<void> {
   expect(holder.lines.join('\n')).not.toMatch(/LOST|ENDED/);
 }
 
-const title = `docs/operations/kubernetes.md${missing === undefined ? '' : ` (${missing})`}`;
+const title = `docs/run/kubernetes.md${missing === undefined ? '' : ` (${missing})`}`;
 
 describe.skipIf(missing !== undefined)(title, { timeout: buildMsMax }, () => {
   beforeAll(async () => {

@@ -14,7 +14,7 @@ const withPodman = (script: string) => script.replaceAll(/^docker /gm, `${named(
 const withoutLimits = `printf '[containers]\\npids_limit = 0\\n' | sudo tee /etc/containers/containers.conf
   sed -i /ulimits/d compose.yaml`;
 
-it('Podman runs the server of docs/operations/containers.md, also after a reboot', { timeout: buildMsMax }, async ({
+it('Podman runs the server of docs/run/containers.md, also after a reboot', { timeout: buildMsMax }, async ({
   skip,
 }) => {
   skip(missing !== '', missing);

@@ -1,4 +1,4 @@
-// The measurements that docs/operations/sizing.md names, each with options that make it small. Their figures are not judged.
+// The measurements that docs/run/sizing.md names, each with options that make it small. Their figures are not judged.
 
 import { missingForNetworkLab } from '@lic/support/network-lab';
 import { outputOf } from '@lic/support/shell';

@@ -1,5 +1,5 @@
 // @module-tag long
-// The runbooks of docs/operations/two-data-centers.md, on real servers whose users compete for all seats.
+// The runbooks of docs/run/two-data-centers.md, on real servers whose users compete for all seats.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Placement, TriadUnderTest } from '@lic/support/triad-under-test';

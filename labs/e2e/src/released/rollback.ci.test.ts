@@ -1,4 +1,4 @@
-// The procedure of docs/operations/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
+// The procedure of docs/run/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';

@@ -47,7 +47,7 @@ async function signAgain(triad: TriadUnderTest, key: string): Promise<string> {
 }
 
 describePreviousRelease((released) => {
-  it('its products keep working while the vendor rotates the key as docs/guides/vendor/keys.md describes', {
+  it('its products keep working while the vendor rotates the key as docs/sell/keys.md describes', {
     timeout: 180_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp');

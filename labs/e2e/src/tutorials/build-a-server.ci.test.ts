@@ -15,7 +15,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { installPackages } from './install-packages.ts';
 
-const page = readFileSync(inRepository('docs/guides/build-a-server.md'), 'utf8');
+const page = readFileSync(inRepository('docs/run/custom/build-a-server.md'), 'utf8');
 
 /** The text of the page's code blocks with this heading, such as `js sign.mjs`. */
 function code(heading: string): string {

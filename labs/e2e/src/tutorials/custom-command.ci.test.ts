@@ -13,7 +13,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { installPacked, packPackages } from './install-packages.ts';
 
-const page = readFileSync(inRepository('docs/guides/custom-command.md'), 'utf8');
+const page = readFileSync(inRepository('docs/run/custom/custom-command.md'), 'utf8');
 const program = /```js acme-lic.mjs\n(.*?)```/s.exec(page)![1]!;
 
 /** TCP under other schemes, which have more than letters. */

@@ -1,4 +1,4 @@
-// Makes a product's files private on Windows, which ignores their mode (docs/guides/windows.md, Private files).
+// Makes a product's files private on Windows, which ignores their mode (docs/run/windows.md, Private files).
 // A product must also work on a volume that takes no ACL, as it does on one that has no modes.
 import { win32 } from 'node:path';
 import { setPrivateAcl, setPrivateAclSync } from '@lic/runtime/internal/files';

@@ -4,7 +4,7 @@ import { LedgerFixture, type TestClient } from '../ledger/testing/ledger-fixture
 import { checkPolicy } from './check-policy.ts';
 import { parsePolicy, reviewPolicy } from './parse-policy.ts';
 
-const page = readFileSync(new URL('../../../../docs/guides/administrator/policy.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/run/seats/policy.md', import.meta.url), 'utf8');
 const blocks = (kind: string) =>
   [...page.matchAll(/```(\w+)\n(.*?)```/gs)].filter(([, of]) => of === kind).map(([, , text]) => text!);
 const [good = '', bad = ''] = blocks('yaml');
@@ -19,7 +19,7 @@ const features = ['compare', 'merge', 'build'].map((name) => ({
 const line =
   /^(?<who>\w+) +(?<verb>out|in|wait|has) (?<feature>\w+)(?: (?<count>\d+))?(?: from (?<address>\S+))?(?: for (?<project>\S+))? +(?<outcome>\S.*)$/;
 
-describe('docs/guides/administrator/policy.md', () => {
+describe('docs/run/seats/policy.md', () => {
   it('has a valid example policy', () => {
     expect(checkPolicy(parsePolicy(good), features)).toEqual([]);
   });

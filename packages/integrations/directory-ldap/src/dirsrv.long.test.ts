@@ -4,7 +4,7 @@ import { dirsrvBase as base, startDirsrv, whyNoDirsrv } from './testing/dirsrv.t
 import type { IsolatedServer } from './testing/isolated-server.ts';
 import { readGroup, type TestOptions, unreadableOf } from './testing/ldap-client.ts';
 
-const guide = await readFile(new URL('../../../../docs/guides/administrator/directory.md', import.meta.url), 'utf8');
+const guide = await readFile(new URL('../../../../docs/run/seats/directory.md', import.meta.url), 'utf8');
 /** The guide's changes for the account `lic-reader`. */
 const [, guideLdif = ''] = /```ldif\n(.*?)```/s.exec(guide) ?? [];
 

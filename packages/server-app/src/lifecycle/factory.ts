@@ -6,7 +6,7 @@ import type { Server } from './public-interface.ts';
 import { ServerSupervisor } from './supervisor.ts';
 
 /**
- * Composes a license server (docs/guides/build-a-server.md). Nothing happens before {@link Server.start}.
+ * Composes a license server (docs/run/custom/build-a-server.md). Nothing happens before {@link Server.start}.
  *
  * @throws `OPTION_INVALID`, which names each missing or wrong option.
  */

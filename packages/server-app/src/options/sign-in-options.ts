@@ -1,7 +1,7 @@
 import type { AdminRole } from '@lic/core';
 import type { IdentityProvider } from '@lic/interfaces';
 
-/** How people sign in through an identity provider (docs/guides/administrator/sign-in.md). */
+/** How people sign in through an identity provider (docs/run/seats/sign-in.md). */
 export interface SignInOptions {
   readonly provider: IdentityProvider;
   /** The claim with the name that actions are recorded under. A token without it is named by its subject. */

@@ -11,7 +11,7 @@ import { expectGenerated } from '../../testing/generated-part.ts';
 import { lic } from '../../testing/printed.ts';
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
-const guide = readFileSync(`${root}docs/guides/administrator/usage.md`, 'utf8');
+const guide = readFileSync(`${root}docs/run/seats/usage.md`, 'utf8');
 const reference = readFileSync(`${root}docs/reference/usage-record.md`, 'utf8');
 const example = `${root}examples/usage-record`;
 const [firstFile = ''] = readdirSync(example).sort();
@@ -22,7 +22,7 @@ const shown = [...guide.matchAll(/```console\n\$ lic ([^\n]*)\n(.*?)```/gs)].map
   output,
 }));
 
-describe('docs/guides/administrator/usage.md', () => {
+describe('docs/run/seats/usage.md', () => {
   it('shows what lic prints', async () => {
     expect(shown).toHaveLength(4);
     for (const { command, output } of shown) {

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { LedgerFixture, sessionId, type TestFeature } from '../testing/ledger-fixture.ts';
 
-const page = readFileSync(new URL('../../../../../docs/guides/vendor/named-and-borrowed.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../../docs/sell/named-and-borrowed.md', import.meta.url), 'utf8');
 const [, features = ''] = /```json borrow\n(.*?)```/s.exec(page) ?? [];
 const [, scenario = ''] = /```text borrow\n(.*?)```/s.exec(page) ?? [];
 const line = /^(?<at>\S+) (?<who>\w+) (?<verb>\w+) (?<feature>\w+)(?: (?<minutes>\d+))? +(?<outcome>\S.*)$/;
 
-it('docs/guides/vendor/named-and-borrowed.md shows the outcomes of its borrows', () => {
+it('docs/sell/named-and-borrowed.md shows the outcomes of its borrows', () => {
   const fixture = new LedgerFixture(JSON.parse(features) as readonly TestFeature[]);
   const outcomeOf = ({ who = '', verb, feature = '', minutes }: Record<string, string | undefined>): string => {
     const borrow = sessionId(`${who}-${feature}`);

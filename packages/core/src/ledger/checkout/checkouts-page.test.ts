@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import type { LedgerReply } from '../contract/replies.ts';
 import { LedgerFixture, type TestClient } from '../testing/ledger-fixture.ts';
 
-const page = readFileSync(new URL('../../../../../docs/guides/product/clients.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../../docs/embed/clients.md', import.meta.url), 'utf8');
 const [scenario = ''] = [...page.matchAll(/```text\n(.*?)```/gs)].map(([, block]) => block);
 
-it('docs/guides/product/clients.md shows the outcomes of its checkouts', () => {
+it('docs/embed/clients.md shows the outcomes of its checkouts', () => {
   const fixture = new LedgerFixture([
     { name: 'build', count: 8 },
     { name: 'compare', count: 2 },

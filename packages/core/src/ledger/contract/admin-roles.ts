@@ -1,7 +1,7 @@
 /** The roles of administrators. Snapshots store a role as its index in this list, so a new role goes to the end. */
 export const adminRoles = ['viewer', 'operator', 'admin', 'helpdesk'] as const;
 
-/** An administrator's role (docs/operations/maintenance.md, Administrators). */
+/** An administrator's role (docs/run/maintenance.md, Administrators). */
 export type AdminRole = (typeof adminRoles)[number];
 
 /**

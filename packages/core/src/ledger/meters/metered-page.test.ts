@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
 
-const page = readFileSync(new URL('../../../../../docs/guides/vendor/licenses.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../../docs/sell/licenses.md', import.meta.url), 'utf8');
 const [, features = ''] = /```json metered\n(.*?)```/s.exec(page) ?? [];
 const [, scenario = ''] = /```text metered\n(.*?)```/s.exec(page) ?? [];
 const line = /^(?<at>\S+) +(?<who>\w+) +(?<count>\d+) (?<feature>\w+)(?:, or (?<countMin>\d+))? +(?<outcome>\S.*)$/;
 
 const until = (ms: number | undefined) => (ms === undefined ? '' : ` until ${new Date(ms).toISOString().slice(0, 10)}`);
 
-it('docs/guides/vendor/licenses.md shows the outcomes of its consumptions', () => {
+it('docs/sell/licenses.md shows the outcomes of its consumptions', () => {
   const fixture = new LedgerFixture(JSON.parse(features) as readonly TestFeature[]);
   const lines = scenario.trim().split('\n');
   const actual = lines.map((text, at) => {

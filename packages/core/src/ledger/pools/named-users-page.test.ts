@@ -3,13 +3,13 @@ import { expect, it } from 'vitest';
 import { parseTerms } from '../../license/parse-license.ts';
 import { LedgerFixture, type TestClient } from '../testing/ledger-fixture.ts';
 
-const page = readFileSync(new URL('../../../../../docs/guides/vendor/named-and-borrowed.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../../docs/sell/named-and-borrowed.md', import.meta.url), 'utf8');
 const [, terms = ''] = /```json named\n(.*?)```/s.exec(page) ?? [];
 const [, scenario = ''] = /```text named\n(.*?)```/s.exec(page) ?? [];
 const use = /^(?<at>\S+) +(?<user>\w+) on (?<host>\w+) +(?<verb>out|in) cad +(?<outcome>\S.*)$/;
 const naming = /^(?<at>\S+) +lic name cad (?<user>\w+) --free (?<free>\w+) +(?<outcome>\S.*)$/;
 
-it('docs/guides/vendor/named-and-borrowed.md shows the outcomes of checkouts by named users', () => {
+it('docs/sell/named-and-borrowed.md shows the outcomes of checkouts by named users', () => {
   const fixture = new LedgerFixture(parseTerms(terms).features);
   const clients = new Map<string, TestClient>();
   const clientOf = (user: string, host: string): TestClient => {

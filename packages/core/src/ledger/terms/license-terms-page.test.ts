@@ -6,9 +6,9 @@ import { LedgerFixture, type TestClient } from '../testing/ledger-fixture.ts';
 const line =
   /^(?<at>\S+) +(?<who>\w+) +(?<verb>out|in) (?<feature>\w+)(?: (?<version>[\d.]+))?(?: released (?<releasedAt>\S+))? +(?<outcome>\S.*)$/;
 
-const page = readFileSync(new URL('../../../../../docs/guides/vendor/licenses.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../../docs/sell/licenses.md', import.meta.url), 'utf8');
 
-it.each(['terms', 'suites'])('docs/guides/vendor/licenses.md shows the outcomes of its %s', (name) => {
+it.each(['terms', 'suites'])('docs/sell/licenses.md shows the outcomes of its %s', (name) => {
   const blockOf = (kind: string) => new RegExp(`\`\`\`${kind} ${name}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
   const terms = blockOf('json');
   const scenario = blockOf('text');

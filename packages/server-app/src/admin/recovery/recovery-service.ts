@@ -75,7 +75,7 @@ export class RecoveryService {
   }
 
   /**
-   * Throws `LicError`s with the codes of the verbs (docs/operations/failures.md), or with the code of the link to the
+   * Throws `LicError`s with the codes of the verbs (docs/run/failures.md), or with the code of the link to the
    * named server.
    */
   async run(request: ForwardableRequest): Promise<AdminOutcome> {

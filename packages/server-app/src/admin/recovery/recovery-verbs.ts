@@ -45,7 +45,7 @@ export interface AskedRejoin {
 
 /**
  * The verbs that apply to the server that is asked, whatever state it is in. Each verb is answered before its work
- * begins. Throws `LicError`s with the codes of docs/operations/failures.md.
+ * begins. Throws `LicError`s with the codes of docs/run/failures.md.
  */
 export interface RecoveryVerbs {
   repair(asked: AskedServer): Promise<AdminOutcome>;
