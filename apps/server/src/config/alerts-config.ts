@@ -95,7 +95,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
       .max(receiversMax)
       .default([])
       .describe(
-        `Up to ${receiversMax} webhooks. Each has \`url\` or \`urlFile\` (a file with the URL), and may have [\`format\`](../operations/monitoring.md#formats) (${formats.map((name) => `\`${name}\``).join(', ')}), \`tokenFile\` (a bearer token) and \`severity\` (as below). \`pagerduty\` needs \`routingKeyFile\`.`,
+        `Up to ${receiversMax} webhooks. Each has \`url\` or \`urlFile\` (a file with the URL), and may have [\`format\`](../run/monitoring.md#formats) (${formats.map((name) => `\`${name}\``).join(', ')}), \`tokenFile\` (a bearer token) and \`severity\` (as below). \`pagerduty\` needs \`routingKeyFile\`.`,
       ),
     email: emailSchema(file).optional().describe('Alerts by e-mail.'),
     ca: file.optional().meta({
@@ -124,7 +124,7 @@ export const alertsSchema = (file: z.ZodType<string, string>) =>
       .max(99)
       .default(90)
       .describe(
-        'The percentage of its seats in use above which a pool is [nearly full](../operations/monitoring.md#pools-that-are-nearly-full), from 1 to 99.',
+        'The percentage of its seats in use above which a pool is [nearly full](../run/monitoring.md#pools-that-are-nearly-full), from 1 to 99.',
       ),
     denials: z
       .strictObject({

@@ -13,12 +13,12 @@ const etcdSchema = (file: z.ZodType<string, string>) =>
         type: '`raft`, `etcd`',
         default: '`raft`',
         description:
-          "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe. A [custom build](../guides/custom-command.md) may add other kinds with their own keys.",
+          "`raft`: on the servers' own disks. `etcd`: in an etcd cluster, which the other keys describe. A [custom build](../run/custom/custom-command.md) may add other kinds with their own keys.",
       }),
       endpoints: z.array(z.string().refine(isEndpoint, 'expected http://host:port or https://host:port')).min(1).meta({
         type: 'URLs',
         description:
-          'Client addresses of all members of the cluster, `http://host:port` or `https://host:port`. The members must have the [JSON gateway](../operations/etcd.md#versions-and-the-json-gateway) enabled.',
+          'Client addresses of all members of the cluster, `http://host:port` or `https://host:port`. The members must have the [JSON gateway](../run/etcd.md#versions-and-the-json-gateway) enabled.',
       }),
       namespace: z
         .string()
