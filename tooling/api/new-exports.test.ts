@@ -23,7 +23,7 @@ const messagesFor = (entries: Record<string, string>, { manual = '', readme = ''
       writeJson(join(sample, 'package.json'), { name: '@lic/sample', exports: Object.fromEntries(exports) });
       for (const [file, source] of Object.entries(sources)) write(join(sample, `${file}.ts`), source);
       write(join(sample, 'README.md'), readme);
-      write(join(directory, name, 'docs', 'guides', 'sample.md'), manual);
+      write(join(directory, name, 'docs', 'embed', 'sample.md'), manual);
       return join(directory, name);
     };
     const index = 'export const old = 1;';

@@ -156,7 +156,7 @@ test('only what the docs show counts, with the types that it refers to', () =>
       shown: ['const a = 1'],
       unshown: ['const b = 1'],
     });
-    write(join(before, 'docs', 'guides', 'sample.md'), '`inManual`, `take()`, `@lic/sample/shown` and inProse');
+    write(join(before, 'docs', 'embed', 'sample.md'), '`inManual`, `take()`, `@lic/sample/shown` and inProse');
     write(join(before, 'packages', 'sample', 'README.md'), '```js\ninReadme;\n```');
     write(join(before, 'examples/one/main.ts'), "import { inExample } from '@lic/sample';\nconst hidden = 1;");
     const after = writeTree(join(directory, 'after'), { index: ['const take = () => ({})'] });

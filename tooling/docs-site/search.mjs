@@ -61,7 +61,7 @@ const tokenizeQuery = (query) => {
 const boostDocument = (id, term) => {
   // These pages define the codes that users look up.
   if (term.includes('_') && /\/(denials|notices|clientErrorCodes)\./.test(id)) return 5;
-  if (/^\/docs\/(guides|operations)/.test(id)) return 2;
+  if (/^\/docs\/(embed|run|sell)\//.test(id)) return 2;
   if (/\/api\/.*(interfaces|aliases|variables)|^\/(labs|CHANGELOG)/.test(id)) return 0.3;
   return /\/(api|internals)\/|^\/(packages|apps|tooling)\//.test(id) ? 0.6 : 1;
 };

@@ -33,7 +33,7 @@ export class GuideStage implements AsyncDisposable {
     this.env = { ...process.env, PATH, NO_COLOR: '1', CLOCK_SHIFT_FILE: folder.at('shift') };
   }
 
-  /** @param guide A path below docs/guides. */
+  /** @param guide A path below `docs`. */
   static async open(guide: string, parties: readonly string[]): Promise<GuideStage> {
     const stage = new GuideStage(await TemporaryDirectory.make(), await freeBasePort());
     stage.turnTo(guide);
@@ -47,7 +47,7 @@ export class GuideStage implements AsyncDisposable {
 
   /** Continues with the blocks of another guide. */
   turnTo(guide: string): void {
-    const page = readFileSync(new URL(`../../../docs/guides/${guide}`, import.meta.url), 'utf8');
+    const page = readFileSync(new URL(`../../../docs/${guide}`, import.meta.url), 'utf8');
     const blocks = [...page.matchAll(/^```\w+ ?([\w.-]*)\n(.*?)^```/gms)];
     this.#blocks = new Map(blocks.map(([, name = '', text = '']) => [name, text]));
     this.unused = new Set(this.#blocks.keys());

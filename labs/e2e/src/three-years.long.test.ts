@@ -48,7 +48,7 @@ it('docs/sell/mailed-files.md: three years of one customer without a denial', {
   timeout: 600_000,
 }, async () => {
   const machines = ['lic1', 'lic2', 'lic3'];
-  await using stage = await GuideStage.open('vendor/mailed-files.md', ['office', 'admin', 'new', ...machines]);
+  await using stage = await GuideStage.open('sell/mailed-files.md', ['office', 'admin', 'new', ...machines]);
   const clients: Client[] = [];
   await using _closing = {
     [Symbol.asyncDispose]: async () => void (await Promise.all(clients.map((one) => one.close()))),

@@ -37,7 +37,7 @@ async function check(stage: GuideStage, name: string, before = ''): Promise<stri
 const keyIn = (text: string): string => /\w{5}(?:-\w{5}){4}/.exec(text)?.[0] ?? expect.unreachable(text);
 
 it('docs/sell/office.md: three customers with keys', { timeout: 120_000 }, async () => {
-  await using stage = await GuideStage.open('vendor/office.md', ['office', 'home', 'hosting', 'example']);
+  await using stage = await GuideStage.open('sell/office.md', ['office', 'home', 'hosting', 'example']);
   await setUpOffice(stage);
   const activate = (key: string) => stage.sh('home', stage.block('activate').replace('KEY', key));
 
@@ -85,12 +85,12 @@ it('docs/sell/subscriptions.md: from the first invoice to a cancellation', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {
-  await using stage = await GuideStage.open('vendor/office.md', ['office', 'home']);
+  await using stage = await GuideStage.open('sell/office.md', ['office', 'home']);
   const travelTo = (day: string) => stage.setClock(Date.parse(`${day}T10:00Z`));
   travelTo('2027-01-01');
   await setUpOffice(stage);
   const activation = stage.block('activate');
-  stage.turnTo('vendor/subscriptions.md');
+  stage.turnTo('sell/subscriptions.md');
   // Each block runs in a new shell, which needs the function again.
   const post = (name: string) => check(stage, name, stage.block('connect'));
   const places = async () => /each of (\d+) desktops/.exec(await stage.sh('office', 'lic customers sub-1'))?.[1];

@@ -129,7 +129,7 @@ describe('generated input is refused in words:', () => {
     ['a policy', 'policy', /```yaml\n(.*?)```/s],
     ['prices', 'usage', /^(prices:.*?)```/ms],
   ])('%s', async (_, name, block) => {
-    const page = await readFile(new URL(`../../../../docs/guides/administrator/${name}.md`, import.meta.url), 'utf8');
+    const page = await readFile(new URL(`../../../../docs/run/seats/${name}.md`, import.meta.url), 'utf8');
     await expectWords([{ policy: 1, ...(parseYaml(block.exec(page)![1]!) as object) }], parsePolicy);
   });
 

@@ -56,7 +56,7 @@ class Reader {
 }
 
 it('docs/sell/hosting.md: a seat, its console, a backup, and the move to PostgreSQL', async ({ skip }) => {
-  await using stage = await GuideStage.open('vendor/hosting.md', ['acme', 'home']);
+  await using stage = await GuideStage.open('sell/hosting.md', ['acme', 'home']);
   const reader = new Reader(stage);
   const exported = await stage.sh('acme', `${stage.block('profile')}node -p 'JSON.stringify(process.env)'`);
   Object.assign(stage.env, JSON.parse(exported));

@@ -15,12 +15,12 @@ type Download = (directory: string) => Promise<NodeJS.ProcessEnv>;
 
 /** Follows the vendor's tutorial, and then the move from FlexNet, with nothing but the downloaded packages. */
 export async function followTutorials(download: Download): Promise<void> {
-  await using stage = await GuideStage.open('getting-started.md', [reader, 'home']);
+  await using stage = await GuideStage.open('sell/getting-started.md', [reader, 'home']);
   await install(stage, download);
   await firstHour(stage);
   expect(stage.unused).toEqual(new Set());
   const startServer = stage.block('server').replace('example', 'initech').replace('--dir server', '--dir initech');
-  stage.turnTo('from-flexnet.md');
+  stage.turnTo('sell/from-flexnet.md');
   await fromFlexnet(stage, startServer);
   expect(stage.unused).toEqual(new Set());
   await trialOfReadme(stage);
@@ -107,7 +107,7 @@ async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void
 }
 
 async function trialOfReadme(stage: GuideStage): Promise<void> {
-  stage.turnTo('../../packages/client/README.md');
+  stage.turnTo('../packages/client/README.md');
   await writeFile(
     stage.folder.at(reader, 'readme.mjs'),
     `const { vendorKey, text } = process.env;\n${stage.block('trial')}`,
