@@ -17,7 +17,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'renew license': /maintenance.html#a-new-license|sell\/office|setup.html#pulling/,
   'license expired': /failures.html#the-license-has-expired/,
   'free trial': /getting-started.html#3|named-and-borrowed.html#trials/,
-  'work offline': /named-and-borrowed.html#borrow|sales.html#offline/,
+  'work offline': /borrowing|named-and-borrowed.html#borrow|sales.html#offline/,
   'who is using a license': /commands.html#lic-status|seats\/console/,
   'kick a user': /commands.html#lic-(revoke|remove|user-remove)|clients.html#grants-that-end-early/,
   'reserve seats for a team': /seats\/policy/,

@@ -1,4 +1,4 @@
-"""What a wrong clock means for a borrow (docs/sell/named-and-borrowed.md, Borrows and the clock)."""
+"""What a wrong clock means for a borrow (docs/embed/borrowing.md, Borrows and the clock)."""
 
 from __future__ import annotations
 

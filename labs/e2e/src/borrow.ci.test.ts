@@ -11,7 +11,7 @@ import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 
-const page = readFileSync(new URL('../../../docs/sell/named-and-borrowed.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../docs/embed/borrowing.md', import.meta.url), 'utf8');
 /** Each command of the page with its output. */
 const steps = consoleSteps(page, 'borrow');
 
