@@ -24,7 +24,7 @@ it('docs/reference/configuration.md has examples that can be used', () => {
 });
 
 it('docs/run/etcd.md has examples that can be used', () => {
-  const text = page('operations/etcd.md');
+  const text = page('run/etcd.md');
   const written = [...text.matchAll(/```yaml\n(.*?)```/gs)].map(([, yaml = '']) => yaml.replaceAll(/^ {3}/gm, ''));
   expect(written).toHaveLength(2);
   const least = 'license: a\nvendorKey: b\nidentity: c\ndata: d\nlisten: [tcp://a:1]\n';
@@ -63,7 +63,7 @@ it('docs/reference/notices.md has all notices as they are declared', () => {
 });
 
 it('docs/run/monitoring.md has an example of alerts that can be used', () => {
-  const [yaml = ''] = /^alerts:\n.*?(?=```)/ms.exec(page('operations/monitoring.md')) ?? [];
+  const [yaml = ''] = /^alerts:\n.*?(?=```)/ms.exec(page('run/monitoring.md')) ?? [];
   const { alerts } = parseServerConfig(`${examples[0]}${yaml}`, 'example');
   expect(alerts).toMatchObject({
     webhooks: [{ format: 'slack' }, { severity: 'critical' }],

@@ -1,4 +1,4 @@
-// Commands that docs/operations names in sentences and tables, each in the situation that the page names it for.
+// Commands that docs/run names in sentences and tables, each in the situation that the page names it for.
 import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';

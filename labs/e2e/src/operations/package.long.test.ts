@@ -11,7 +11,7 @@ const webhook = `require('node:http')
   .listen(8080, () => console.log('listening'))`;
 
 describe.skipIf(whyNoDebian !== undefined || missingForMachines() !== '')(
-  'docs/operations with the Debian package (needs Linux, root, mmdebstrap, iproute2 and systemd-container)',
+  'docs/run with the Debian package (needs Linux, root, mmdebstrap, iproute2 and systemd-container)',
   { timeout: 600_000 },
   () => {
     let site: Site;

@@ -36,7 +36,7 @@ const quotes = [
   "Hosted seats don't work through a proxy that inspects TLS",
 ];
 
-it('every block of commands in docs/operations has a name, by which a test runs it', () => {
+it('every block of commands in docs/run has a name, by which a test runs it', () => {
   // A machine with the RPM runs a block's variant in its place.
   expect(scripts.filter(({ name }) => !tests.includes(`.run('${name.replace(/-rpm$/, '')}'`))).toEqual([]);
   expect(new Set(scripts.map(({ name }) => name)).size).toBe(scripts.length);
@@ -47,7 +47,7 @@ it('every configuration of a proxy has a name, by which a test uses it', () => {
   expect(configurations.filter(({ name }) => !tests.includes(`block('${name}')`))).toEqual([]);
 });
 
-it('every command in the sentences and tables of docs/operations is in a block, or a test runs it by its text', () => {
+it('every command in the sentences and tables of docs/run is in a block, or a test runs it by its text', () => {
   const commands = spans.filter((text) => /\s/.test(text) && !/^\w+: /.test(text) && !quotes.includes(text));
   const inBlocks = ` ${scripts.map(({ text }) => text).join(' ')} `.replaceAll(/\s+/g, ' ');
   const run = [...tests.matchAll(/\bnamed\(\s*(['"])(.+?)\1/g)].map(([, , text]) => text);

@@ -1,13 +1,13 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-const directory = new URL('../../../../docs/operations/', import.meta.url);
+const directory = new URL('../../../../docs/run/', import.meta.url);
 
-/** The tests in `../installed` cover these. */
-const otherPages = ['install.md'];
+/** Pages whose commands other tests run, or which have none. The same goes for the subdirectories. */
+const otherPages = ['README.md', 'install.md', 'triad.md', 'upgrading.md', 'windows.md'];
 
-/** The text of docs/operations, the notices' page and the chart's README. */
+/** The text of docs/run, the notices' page and the chart's README. */
 export const page = [...readdirSync(directory), '../reference/notices.md', '../../packaging/helm/lic/README.md']
-  .filter((name) => !otherPages.includes(name))
+  .filter((name) => name.endsWith('.md') && !otherPages.includes(name))
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
 
@@ -26,7 +26,7 @@ export const blocks = [...(page + withLicenseFile).matchAll(/^( *)```(\w*) ?([\w
 /** The code block that has this name behind its language. */
 export function block(name: string): string {
   const found = blocks.find((one) => one.name === name);
-  if (found === undefined) throw new Error(`docs/operations has no block ${name}`);
+  if (found === undefined) throw new Error(`docs/run has no block ${name}`);
   return found.text;
 }
 
@@ -37,6 +37,6 @@ export const spans = [
 
 /** A command that the page names in a sentence or a table. `values` take the place of its placeholders and examples. */
 export function named(command: string, values: Readonly<Record<string, string>> = {}): string {
-  if (!spans.includes(command)) throw new Error(`docs/operations does not name ${command}`);
+  if (!spans.includes(command)) throw new Error(`docs/run does not name ${command}`);
   return Object.entries(values).reduce((text, [name, value]) => text.replace(name, value), command);
 }

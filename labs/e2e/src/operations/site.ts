@@ -23,7 +23,7 @@ const waitMsMax = 240_000;
 export const eventually = (what: string, probe: () => Promise<unknown>): Promise<unknown> =>
   until(what, async () => (await probe()) ?? true, { boundMs: waitMsMax });
 
-/** The four machines of docs/operations, the vendors, and the steps that are the same for the package and for containers. */
+/** The four machines of docs/run, the vendors, and the steps that are the same for the package and for containers. */
 export class Site implements AsyncDisposable {
   readonly lab = new NetworkLab(['admin', ...names, 'acme', 'globex']);
   admin!: Machine;
