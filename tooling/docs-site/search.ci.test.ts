@@ -31,7 +31,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'email notifications': /monitoring.html#alerts/,
   'pay per use': /licenses.html#metered/,
   'ssl certificate':
-    /configuration.html#tls|setup.html#switching-to-tls|office-service.html#https|hosting.html#the-certificate/,
+    /configuration.html#tls|setup.html#switching-to-tls|service.html#https|hosting.html#the-certificate/,
   'prevent piracy': /sell\/security|what-a-pirate/,
   'air-gapped network': /setup.html#without-a-way|sales.html#offline/,
   'migrate from flexlm': /from-flexnet/,

@@ -98,7 +98,7 @@ it('reports the start of each unit', { timeout }, async ({ skip }) => {
 
   await server.sh(`printf 'LIC_SERVERS=tls://lic1:7411\\nLIC_VENDOR_KEY=/etc/lic/vendor.pub\\n' | sudo tee /etc/default/lic-agent
     sudo systemctl restart lic-agent && sudo -u lic lic agent status --socket /run/lic/agent.sock`);
-  const page = await readFile(new URL('../../../../docs/reference/office-service.md', import.meta.url), 'utf8');
+  const page = await readFile(new URL('../../../../docs/sell/service.md', import.meta.url), 'utf8');
   await server.put('office.sh', /```sh systemd\n(.*?)```/s.exec(page)?.[1] ?? '');
   await server.sh(`lic keygen -o keys && cd keys && sudo sh -e ../office.sh
     sudo systemctl restart lic-office && : </dev/tcp/127.0.0.1/8080`);
