@@ -1,4 +1,4 @@
-/** The limits of a hosting process. docs/reference/hosting.md and this directory's README list them. */
+/** The limits of a hosting process. docs/reference/hosting.md has those that vendors meet. */
 export const hostingLimits = {
   /** The time from a connection's handshake to its hello. */
   helloMsMax: 10_000,
