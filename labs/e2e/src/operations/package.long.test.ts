@@ -3,7 +3,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
 import { whyNoDebian } from '../installed/debian-system.ts';
 import { missingForMachines } from './machine.ts';
-import { withLicenseFile } from './page.ts';
+import { setupReference } from './page.ts';
 import { eventually, Site, shortLease } from './site.ts';
 
 const webhook = `require('node:http')
@@ -36,6 +36,7 @@ describe.skipIf(whyNoDebian !== undefined || missingForMachines() !== '')(
       await site.onEach((server) => server.run('install'));
       keys = await site.onEach((server) => server.run('identity'));
       await site.sign('acme', keys, { license: 'acme.lic', key: 'vendor.pub' });
+      expect(await site.admin.run('inspect')).toContain('compare');
       await site.onEach((server) => server.run('configure'));
       await site.onEach((server) => server.sh(`echo '${shortLease}' | sudo tee -a /etc/lic/config.yaml`));
       await site.onEach((server) => server.run('start'));
@@ -45,7 +46,7 @@ describe.skipIf(whyNoDebian !== undefined || missingForMachines() !== '')(
     });
 
     it('has the true modes of the files, and finds the log', async () => {
-      const rows = [...withLicenseFile.matchAll(/^\| `(\/\S+)` \| (\d{3}) \|/gm)];
+      const rows = [...setupReference.matchAll(/^\| `(\/\S+)` \| (\d{3}) \|/gm)];
       const found = await site.servers[0].sh(`sudo stat -c '%n %a %U' ${rows.map(([, path]) => path).join(' ')}`);
       expect(found).toBe(rows.map(([, path, mode]) => `${path} ${mode} lic\n`).join(''));
       expect(await site.servers[0].run('journal')).toMatch(/^\{"level":/m);

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 const directory = new URL('../../../../docs/run/', import.meta.url);
 
 /** Pages whose commands other tests run, or which have none. The same goes for the subdirectories. */
-const otherPages = ['README.md', 'install.md', 'triad.md', 'upgrading.md', 'windows.md'];
+const otherPages = ['README.md', 'install.md', 'security.md', 'triad.md', 'upgrading.md', 'windows.md'];
 
 /** The text of docs/run, the notices' page and the chart's README. */
 export const page = [...readdirSync(directory), '../reference/notices.md', '../../packaging/helm/lic/README.md']
@@ -11,11 +11,11 @@ export const page = [...readdirSync(directory), '../reference/notices.md', '../.
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
 
-/** The text of the page about the set-up with a license file. */
-export const withLicenseFile = readFileSync(new URL('../reference/setup.md', directory), 'utf8');
+/** The text of docs/reference/setup.md. */
+export const setupReference = readFileSync(new URL('../reference/setup.md', directory), 'utf8');
 
-/** All code blocks of the page, and of the set-up with a license file. Those in lists lose their indentation. */
-export const blocks = [...(page + withLicenseFile).matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
+/** All code blocks of the page, and of the setup's reference. Those in lists lose their indentation. */
+export const blocks = [...(page + setupReference).matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
   ([, indent, language, name = '', text = '']) => ({
     language,
     name,
