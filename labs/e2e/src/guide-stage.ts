@@ -63,6 +63,8 @@ export class GuideStage implements AsyncDisposable {
     const address = (_: string, rank: string) => `127.0.0.1:${this.#basePort + 10 * (Number(rank) - 1)}`;
     return text
       .replaceAll('127.0.0.1:7411', 'lic1.example.com:7411')
+      .replaceAll('127.0.0.1:7421', 'lic2.example.com:7411')
+      .replaceAll('127.0.0.1:7431', 'lic3.example.com:7411')
       .replaceAll('127.0.0.1:8080', 'lic3.example.com:7411')
       .replaceAll('127.0.0.1:8081', 'lic2.example.com:7411')
       .replaceAll('7411@lic1.example.com', `${this.#basePort}@127.0.0.1`)
