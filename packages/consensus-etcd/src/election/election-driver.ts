@@ -95,11 +95,14 @@ export class ElectionDriver {
     let backoffMs = 0;
     try {
       if (step.kind !== 'confirm') logger.debug('leader election uses etcd', { step: step.kind });
-      const outcome = await transact(gateway, this.#transactionOf(step), { signal, forMs: stepMsMax });
+      let attemptMs = 0;
+      const onAnswer = (ms: number): void => {
+        attemptMs = ms;
+      };
+      const outcome = await transact(gateway, this.#transactionOf(step), { signal, forMs: stepMsMax, onAnswer });
       onView(viewOf(this.#parts.keys, outcome));
-      const now = runtime.monotonic();
-      const times = { tookMs: now - began, attemptMs: now - Math.max(began, gateway.answeredAt) };
-      this.step({ kind: 'done', step, succeeded: outcome.succeeded, ...times });
+      const tookMs = runtime.monotonic() - began;
+      this.step({ kind: 'done', step, succeeded: outcome.succeeded, tookMs, attemptMs });
     } catch (error) {
       if (signal.aborted) return;
       backoffMs = retryMs;

@@ -28,6 +28,8 @@ export interface CallOptions {
   readonly forMs?: number;
   /** The minimum timeout for the first member, for calls that take longer than most. */
   readonly attemptMs?: number;
+  /** Receives the duration of the attempt that was answered, in milliseconds. */
+  readonly onAnswer?: (ms: number) => void;
 }
 
 interface RawAnswer {
@@ -117,7 +119,9 @@ export class Gateway {
         const question = { endpoint, path, body: text, token: await token };
         const value = readAnswer(await this.#exchange.ask(question, withinMs, signal)) as Result;
         this.#checkCluster(value, endpoint);
-        this.#timeouts.took(this.#runtime.monotonic() - sentAt);
+        const tookMs = this.#runtime.monotonic() - sentAt;
+        this.#timeouts.took(tookMs);
+        options.onAnswer?.(tookMs);
         this.#answered(sentAt);
         return value;
       } catch (error) {
