@@ -15,6 +15,4 @@ export const queryLimits = {
   stepsDefault: 700,
   /** The maximum number of conditions on the rows of a table. */
   conditionsMax: 8,
-  /** The maximum number of lists that are selected from a summary. */
-  listsMax: 16,
 } as const;

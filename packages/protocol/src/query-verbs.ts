@@ -1,6 +1,7 @@
 import { monthPattern } from '@lic/core/internal';
 import * as z from 'zod';
 import { advisedActions } from './api/feature-filter.ts';
+import { summaryListNames } from './api/summary-lists.ts';
 import { protocolLimits } from './limits.ts';
 import { queryLimits } from './query-limits.ts';
 import { nameSchema } from './values.ts';
@@ -221,10 +222,12 @@ export const querySchema = z.discriminatedUnion('verb', [
       fewer: z.int().min(1).optional().describe('estimates who would have waited with this many fewer seats'),
       after: nextPage,
       lists: z
-        .array(nameSchema)
-        .max(queryLimits.listsMax)
+        .array(z.enum(summaryListNames))
+        .max(summaryListNames.length)
         .optional()
-        .describe('only these lists, such as `features` or `costs.groups`, which is faster; the others are empty'),
+        .describe(
+          `computes only these of the long lists, and leaves the others empty: ${summaryListNames.map((name) => `\`${name}\``).join(', ')}`,
+        ),
     })
     .describe('Summarizes the usage record')
     .meta({ role: 'viewer' }),

@@ -14,7 +14,7 @@ import { jsonPieces } from './json-pieces.ts';
 
 /** Limits of the reader process. If it exceeds the time or the memory, it is killed and its requests fail. */
 export const readerLimits = { ms: 120_000, heapMiB: 1_024, answerBytes: 16 * 1024 * 1024 } as const;
-/** The process ends after this long without a request, and frees its memory. An open console asks once a minute. */
+/** The process ends after this long without a request, and frees its memory. A new one takes seconds on a large site. */
 const idleMs = 120_000;
 /** A request is written in parts of about this length. */
 const writeChars = 65_536;

@@ -6,6 +6,12 @@ import type { FeatureUse, Usage } from './usage.ts';
 /** A row whose inner list is longer, such as the users of a denial, goes on in the next page. */
 export const innerRowsMax = 10_000;
 
+const usageListNames = ['features', 'pools', 'users', 'groups', 'projects', 'denials', 'units', 'longHolds'] as const;
+const costListNames = ['costs.features', 'costs.groups', 'costs.projects', 'costs.unpriced'] as const;
+
+/** The names of all lists that grow with a site. */
+export const summaryListNames = /* @__PURE__ */ ifUsed(() => [...usageListNames, ...costListNames] as const);
+
 /** Reads a list of its owner, and makes a copy of the owner with other rows. */
 interface Access<Owner, Row> {
   of(owner: Owner): readonly Row[] | undefined;
@@ -36,7 +42,11 @@ interface SummaryList {
   join(usage: Usage, pages: readonly Usage[]): Usage;
 }
 
-function listOf<Row, Item>(name: string, list: Access<Usage, Row>, inner?: Access<Row, Item>): SummaryList {
+function listOf<Row, Item>(
+  name: (typeof summaryListNames)[number],
+  list: Access<Usage, Row>,
+  inner?: Access<Row, Item>,
+): SummaryList {
   return {
     name,
     piecesOf(usage) {
@@ -65,7 +75,7 @@ function partsOf<Row, Item>(row: Row, inner: Access<Row, Item> | undefined): Row
   );
 }
 
-type ListName = 'features' | 'pools' | 'users' | 'groups' | 'projects' | 'denials' | 'units' | 'longHolds';
+type ListName = (typeof usageListNames)[number];
 type CostListName = 'features' | 'groups' | 'projects' | 'unpriced';
 
 function usageList<Name extends ListName, Item>(name: Name, inner?: Access<Usage[Name][number], Item>): SummaryList {

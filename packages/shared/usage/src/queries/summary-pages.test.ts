@@ -49,7 +49,7 @@ it('pages only the chosen lists, and computes the summary once', { tags: 'slow' 
   const whole = largeSummary();
   const compute = vi.fn(async () => whole);
   const reader = new SummaryPages(compute);
-  const query = { nowMs, lists: ['users'] };
+  const query = { nowMs, lists: ['users' as const] };
   const pages: [Usage, ...Usage[]] = [await reader.page(query)];
   for (let after = pages[0].next; after !== undefined; after = pages.at(-1)?.next)
     pages.push(await reader.page({ ...query, after }));
