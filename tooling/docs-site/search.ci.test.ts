@@ -8,7 +8,8 @@ import { miniSearch } from './search.mjs';
 
 /** What a newcomer types, and the pages or sections that answer it. */
 const answers: Readonly<Record<string, RegExp>> = {
-  'move license to new computer': /maintenance.html#(another-machine|replacing)|sales.html#places|office.html#june/,
+  'move license to new computer':
+    /maintenance.html#(another-machine|replacing)|sales.html#activation-slots|mailed-files.html#june/,
   'firewall ports': /run\/setup/,
   'node-locked': /named-and-borrowed.html#trials|reference\/activation/,
   stripe: /examples\/shop|office-service.html#a-shop|getting-started.html#6/,
@@ -23,7 +24,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'reserve seats for a team': /seats\/policy/,
   'single sign-on': /seats\/sign-in/,
   'server is down': /run\/failures/,
-  'high availability': /run\/setup|sell\/service|architecture/,
+  'high availability': /run\/(setup|triad)|sell\/service|architecture/,
   triad: /run\/triad/,
   'hardware requirements': /run\/sizing|reference\/systems/,
   docker: /run\/containers|install.html#containers/,
