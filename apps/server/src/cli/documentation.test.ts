@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { configSchema } from '../config/config-keys.ts';
 import { parseServerConfig } from '../config/server-config.ts';
 import { usageErrorCodes } from '../system/usage-error.ts';
-import { commandReference, commonOptions } from '../testing/command-reference.ts';
+import { commandTable, commonOptions } from '../testing/command-reference.ts';
 import { expectGenerated } from '../testing/generated-part.ts';
 import { keyTable } from '../testing/key-table.ts';
 import { messageTables } from '../testing/message-tables.ts';
@@ -72,19 +72,8 @@ it('docs/run/monitoring.md has an example of alerts that can be used', () => {
 });
 
 describe('docs/reference/commands.md', () => {
-  const { verbs, sharedOptions } = commandReference();
-
-  it.each(verbs.map((verb) => [verb.name, verb] as const))('has %s with its options', (name, { options, section }) => {
-    const isThere = page('reference/commands.md').includes(`\`${name}`);
-    if (!isThere) expectGenerated('reference/commands.md', name, options ?? '', section);
-    else if (options !== undefined) expectGenerated('reference/commands.md', name, options);
-  });
-
-  it('describes each shared option once, so that its name is enough to find it', () => {
-    expectGenerated('reference/commands.md', 'shared options', sharedOptions);
-    const names = sharedOptions.match(/(?<=^\| `(?:-\w, )?)--[\w-]+/gm) ?? [];
-    expect(names).toContain('--office');
-    expect(names).toEqual([...new Set(names)]);
+  it('has all commands and options as they are declared', () => {
+    expectGenerated('reference/commands.md', 'commands', commandTable());
   });
 
   it('explains the common options', () => {
