@@ -41,9 +41,7 @@ function provide(site: Site): Promise<unknown> {
   });
 }
 
-it('docs/run/containers.md leads to a monitored triad of containers', { timeout: buildMsMax }, async ({
-  skip,
-}) => {
+it('docs/run/containers.md leads to a monitored triad of containers', { timeout: buildMsMax }, async ({ skip }) => {
   const missing = whyNoDebian ?? missingForMachines();
   skip(missing !== '', missing);
   await using image = await DebianSystem.make();
