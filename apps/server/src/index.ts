@@ -5,9 +5,9 @@
  */
 
 import { launch } from '@lic/server/bin/launch.js';
-import type { PlugIns } from './system/plug-ins.ts';
+import type { PlugIns } from './daemon/plug-ins.ts';
 
-export type { EngineFactory } from './system/plug-ins.ts';
+export type { EngineFactory } from './daemon/plug-ins.ts';
 
 /**
  * Runs the whole `lic` command as this process, with these plug-ins beside the built-in ones. It reads `process.argv`,

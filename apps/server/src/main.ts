@@ -10,6 +10,7 @@ import { runtime } from '@lic/runtime';
 import { changeMadeBy, printsLog } from './cli/definitions/command-effects.ts';
 import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
+import type { PlugIns } from './daemon/plug-ins.ts';
 import { withPriority } from './output/journal.ts';
 import { jsonError } from './output/json-error.ts';
 import { outputFailure, outputWrites, plain, printAsLog, printError, printResult, style } from './output/print.ts';
@@ -18,7 +19,7 @@ import { survivesHangUps } from './system/hang-up.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
 import { closeUnaskedDebugger } from './system/no-debugger.ts';
-import { installPlugIns, type PlugIns } from './system/plug-ins.ts';
+import { installPlugIns } from './system/plug-ins.ts';
 import { usageError, usageErrorCodes } from './system/usage-error.ts';
 
 process.once('exit', closeLostStreams);

@@ -7,7 +7,7 @@ import { patientProfile } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 // One server with two license files, as an administrator with a token sees it. Each test leaves it without a policy and
 // with free seats.

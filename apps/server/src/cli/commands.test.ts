@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished } from 'vitest';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 it.each([
   [['--help'], 0, 'Usage: lic'],

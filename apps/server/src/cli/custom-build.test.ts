@@ -5,11 +5,12 @@ import { hostIn } from '../config/address.ts';
 import { checkPlugIns } from '../config/check-plug-ins.ts';
 import { parseServerConfig } from '../config/server-config.ts';
 import { logOptions } from '../daemon/log-options.ts';
+import type { PlugIns } from '../daemon/plug-ins.ts';
 import { listServers } from '../remote/server-list.ts';
 import { planRestore } from '../site/backup/plan-restore.ts';
 import { addressServers } from '../site/setup/server-addresses.ts';
 import { ownCommand } from '../system/own-command.ts';
-import { installPlugIns, type PlugIns } from '../system/plug-ins.ts';
+import { installPlugIns } from '../system/plug-ins.ts';
 import { serviceOf } from '../system/services/standard-place.ts';
 import { services } from '../system/services/this-system.ts';
 

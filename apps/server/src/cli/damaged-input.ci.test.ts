@@ -21,7 +21,7 @@ import { termsDraft } from '../site/triad/terms-draft.ts';
 import { checkFeatures } from '../test-server/remote-control.ts';
 import { damagedCopies, eachField } from '../testing/damaged-values.ts';
 import { compare, InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 /** zod's messages, parts of regular expressions, crashes, and what `inWords` says if it has no words for a schema. */
 const notWords =

@@ -2,7 +2,7 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { compare, InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic, type Printed } from '../testing/printed.ts';
+import { lic, type Printed } from '../testing/lic.ts';
 import { editorErrors } from '../testing/schema-validator.ts';
 
 afterEach(() => void vi.unstubAllEnvs());

@@ -10,7 +10,7 @@ import * as z from 'zod';
 import { bareSchema, keysOf } from '../config/config-issues.ts';
 import { configSchema } from '../config/config-keys.ts';
 import { makeCertificate } from '../keys/certificate.ts';
-import { lic, type Printed } from '../testing/printed.ts';
+import { lic, type Printed } from '../testing/lic.ts';
 import { buildProgram } from './definitions/program.ts';
 
 const hex = '0123456789abcdef'.repeat(4);

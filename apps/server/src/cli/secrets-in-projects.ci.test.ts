@@ -9,7 +9,7 @@ import { describe, expect, it } from 'vitest';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { JobFiles } from '../jobs/slurm/job-files.ts';
 import { readSigningKey } from '../keys/signing-key.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 const manifest = (fields: object = {}): string => JSON.stringify({ name: 'product', version: '1.0.0', ...fields });
 const sale = ['--product', 'studio=1', '--for', '1y', '--machines', '1'];

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { takeSeats } from '../jobs/seats/client-seats.ts';
 import { seatRequestOf } from '../jobs/seats/seat-options.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 const features = [
   { name: 'cad', version: '1', count: 1 },

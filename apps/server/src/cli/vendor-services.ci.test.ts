@@ -6,7 +6,7 @@ import { askHttp } from '@lic/support/http-client';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 import { issue } from '../testing/test-certificates.ts';
 
 /** The headers of a balancer's own connections: version 2 with addresses and padding, as AWS sends it, and version 1. */

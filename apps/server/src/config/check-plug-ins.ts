@@ -1,7 +1,8 @@
 import { LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { schemeOf } from '@lic/runtime/internal/addresses';
-import type { CheckedPlugIns, PlugIns } from '../system/plug-ins.ts';
+import type { PlugIns } from '../daemon/plug-ins.ts';
+import type { CheckedPlugIns } from '../system/plug-ins.ts';
 import { builtInSchemes } from './address.ts';
 
 const builtInKinds = ['raft', 'etcd'];

@@ -20,7 +20,8 @@ import { listServers, resolveAccess } from '../remote/server-list.ts';
 import { actAsOwnerOf } from '../system/as-owner.ts';
 import { fakeServiceManager } from '../testing/fake-service-manager.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic, printedBy } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
+import { printedBy } from '../testing/printed.ts';
 
 const serviceId = 12_345;
 const userId = 23_456;

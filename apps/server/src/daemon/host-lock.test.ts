@@ -7,7 +7,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
 import { readServerConfig } from '../config/server-config.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 import { composeServer } from './serve.ts';
 
 const { hostId } = await hostHere();

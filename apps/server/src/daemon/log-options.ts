@@ -10,8 +10,9 @@ import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readText } from '../files/read-file.ts';
-import { type EngineFactory, plugIns } from '../system/plug-ins.ts';
+import { plugIns } from '../system/plug-ins.ts';
 import { unusableConfig } from '../system/usage-error.ts';
+import type { EngineFactory } from './plug-ins.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
 

@@ -2,7 +2,6 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
-import type { ReportProcess } from '@lic/hosting/internal';
 import { LicError, type Timer } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
@@ -44,19 +43,10 @@ export function processReader(directory: string, command?: ReturnType<typeof own
   });
 }
 
-/** Starts such a process for the customers of a hosting process. Each request names the record of one of them. */
-export function sharedReaderProcess(): ReportProcess {
-  const running = new ReaderProcess(ownCommand('report', 'read', '.'));
-  return {
-    get isOver() {
-      return running.isOver;
-    },
-    readerOf: (directory) => readerThat((request) => running.ask({ ...request, directory })),
-    end: () => running.stop(),
-  };
-}
-
-function readerThat(ask: <Result>(request: Omit<ReaderRequest, 'id'>) => Promise<Result>): Required<UsageReader> {
+/** A reader that sends each call to `ask`. */
+export function readerThat(
+  ask: <Result>(request: Omit<ReaderRequest, 'id'>) => Promise<Result>,
+): Required<UsageReader> {
   const method =
     (name: keyof UsageReader) =>
     <Result>(argument: object): Promise<Result> =>
@@ -75,7 +65,8 @@ function readerThat(ask: <Result>(request: Omit<ReaderRequest, 'id'>) => Promise
   };
 }
 
-class ReaderProcess {
+/** One child process that runs `lic report read`. */
+export class ReaderProcess {
   isOver = false;
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #pending = new Map<number, (answer: ReaderAnswer<unknown>) => void>();

@@ -4,7 +4,7 @@ import { PassThrough } from 'node:stream';
 import { spawnSync } from '@lic/support/children';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 import { newPassphrase, passphraseFor } from './passphrase.ts';
 
 const identity = 'ed25519:gTl3Dqh9F19Wo1Rmw0x-zMuNipG07jeiXfYPW4_Js5Q';

@@ -7,7 +7,7 @@ import { expect, it } from 'vitest';
 import { adminTokenPath } from '../config/admin-token.ts';
 import { checkNotRunning } from '../site/triad/triad-directory.ts';
 import { compare, InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 
 const timeout = 120_000;
 

@@ -9,7 +9,7 @@ import { parseServerConfig } from '../config/server-config.ts';
 import { withoutSchemaEntry } from '../files/schema-entry.ts';
 import { type SchemaKind, schemaKinds } from '../files/schema-kinds.ts';
 import { sampleTerms } from '../site/triad/sample-terms.ts';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 import { schemaErrors, shippedSchemaPath } from '../testing/schema-validator.ts';
 import { catalogMeanings, termsMeanings } from './key-meanings.ts';
 

@@ -2,8 +2,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { lic } from '../testing/lic.ts';
 import { type OlderRelease, olderServer, reportOfOlderRelease } from '../testing/older-server.ts';
-import { lic } from '../testing/printed.ts';
 import { OwnServer } from './by-key/own-server.ts';
 
 let triad: InProcessTriad;

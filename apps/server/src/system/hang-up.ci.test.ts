@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { spawnSync } from '@lic/support/children';
 import { licCommand } from '@lic/support/lic-process';
 import { describe, expect, it } from 'vitest';
-import { lic } from '../testing/printed.ts';
+import { lic } from '../testing/lic.ts';
 import { serverDirectory } from '../testing/server-directory.ts';
 import { loginPollMs } from './hang-up.ts';
 import { quoted } from './shell-words.ts';

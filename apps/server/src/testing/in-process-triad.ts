@@ -17,7 +17,7 @@ import { LiveSettings } from '../daemon/live-settings.ts';
 import { composeServer } from '../daemon/serve.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
 import { prepareTriadDirectory, type TriadDirectory } from '../site/triad/triad-directory.ts';
-import { lic, type Printed } from './printed.ts';
+import { lic, type Printed } from './lic.ts';
 
 /** A server's rank or name. */
 type ServerId = number | string;

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect } from 'vitest';
-import { lic } from './printed.ts';
+import { lic } from './lic.ts';
 
 /** A directory with everything that one server needs. The server listens on free ports. */
 export async function serverDirectory() {

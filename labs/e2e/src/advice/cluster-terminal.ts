@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { type Connection, type Frame, type Listener, silentLogger, type Transport } from '@lic/interfaces';
 import { decodeServerMessage } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { lic, type Printed } from '@lic/server/src/testing/printed.ts';
+import { lic, type Printed } from '@lic/server/src/testing/lic.ts';
 import { type Cluster, type ClusterServer, vendor } from '@lic/simulator';
 import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

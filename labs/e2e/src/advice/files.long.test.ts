@@ -2,7 +2,7 @@
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startWebhook } from '@lic/server/src/testing/alert-receivers.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { slowProfile } from '@lic/support/patient-profile';
 import { sh } from '@lic/support/shell';
 import { startSlapd, whyNoSlapd } from '@lic/support/slapd';

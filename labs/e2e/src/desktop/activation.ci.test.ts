@@ -5,7 +5,7 @@ import type { ServerResponse } from 'node:http';
 import { ed25519Scheme } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
 import { httpProxy } from '@lic/transport-tcp';

@@ -6,7 +6,7 @@ import { errorCode, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { seatClient } from '@lic/server/src/remote/seat-client.ts';
 import { startTestServer } from '@lic/server/src/test-server/start-test-server.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, expect, it, vi } from 'vitest';
 import { desktop, sign, vendor } from './desktop.ts';

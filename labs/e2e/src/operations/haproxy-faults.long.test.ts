@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { gunzipSync } from 'node:zlib';
 import { type Client, createClient } from '@lic/client';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { slowProfile } from '@lic/support/patient-profile';
 import { hasProxies } from '@lic/support/proxy-programs';
 import { outputOf } from '@lic/support/shell';

@@ -5,7 +5,7 @@ import { silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import type { Tunnel } from '@lic/sockets/node';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';

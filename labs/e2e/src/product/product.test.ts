@@ -6,7 +6,7 @@ import { Worker } from 'node:worker_threads';
 import { openLicense } from '@lic/client';
 import { fileLicenseStore, hostHere } from '@lic/client/node';
 import { startTestServer, type TestServer } from '@lic/server/src/test-server/index.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { build } from 'esbuild';

@@ -7,7 +7,7 @@ import { dayMs, hourMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '@lic/server/src/config/server-config.ts';
 import { composeServer } from '@lic/server/src/daemon/serve.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -13,7 +13,7 @@ import { readServerConfig } from '@lic/server/src/config/server-config.ts';
 import { readIdentity } from '@lic/server/src/keys/key-files.ts';
 import { findSignIn } from '@lic/server/src/remote/saved-sign-ins.ts';
 import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { serverNames } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';

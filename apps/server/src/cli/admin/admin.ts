@@ -5,7 +5,7 @@ import { jsonError } from '../../output/json-error.ts';
 import { outputFailure, plain, print } from '../../output/print.ts';
 import { askAdmin } from '../../remote/requests.ts';
 import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
-import { usageError, usageErrorCodes } from '../../system/usage-error.ts';
+import { usageErrorCodes } from '../../system/usage-error.ts';
 
 /** Options of every administrative command. */
 export type AdminOptions = ServerListOptions & { readonly json?: boolean };
@@ -73,26 +73,4 @@ export async function reportingRefusals(options: AdminOptions, work: () => Promi
     if ((await outputFailure()) !== undefined) throw error;
     return 1;
   }
-}
-
-/** Options of `lic remove`. */
-export interface RemoveOptions extends ServerListOptions {
-  readonly json?: boolean;
-  readonly session?: string;
-  readonly user?: string;
-  readonly host?: string;
-  readonly reason: string;
-}
-
-/** `lic remove`: ends all grants of a session, a user, a host, or a user on a host. */
-export async function remove({ session, user, host, reason, ...options }: RemoveOptions): Promise<number> {
-  if (session !== undefined && (user ?? host) !== undefined)
-    throw usageError('--session cannot be combined with --user or --host.');
-  const at = host === undefined ? {} : { host };
-  if (session !== undefined) return admin({ verb: 'remove', holder: { session }, reason }, options);
-  if (user !== undefined) return admin({ verb: 'remove', holder: { user, ...at }, reason }, options);
-  if (host !== undefined) return admin({ verb: 'remove', holder: { host }, reason }, options);
-  throw usageError(
-    'Specify whose grants to remove: use --session ID, --user USER, --host HOST, or --user and --host together.',
-  );
 }

@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { simulatedService } from '../../testing/simulated-service.ts';
 
 it("lic restore changes nothing without --yes, and protects a service's directory first", {

@@ -1,8 +1,7 @@
 import { Argument, Option } from '@commander-js/extra-typings';
 import type { AdminRole } from '@lic/core';
-import type { CommandUsage } from './command-groups.ts';
 import type { CommandLine } from './command-line.ts';
-import { ipAddress, optionSet, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
+import { ipAddress, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
 
 /** A copy of `adminRoles`, so that printing the help does not load `@lic/core`. */
 const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
@@ -12,9 +11,8 @@ const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
  * with `send`. The others have a function in `cli/admin`.
  */
 export function addAdminCommands({ addCommand, runs, send }: CommandLine): void {
-  const admin = <Usage extends CommandUsage>(usage: Usage, description: string) =>
+  const admin = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(addCommand(usage, description));
-  const loadAdmin = () => import('../admin/admin.ts');
   const loadRecovery = () => import('../admin/recovery.ts');
   const loadPolicy = () => import('../admin/policy.ts');
 
@@ -29,63 +27,6 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     (to, options) => send({ verb: 'transfer', ...(to === undefined ? {} : { to }) }, options),
   );
 
-  const licenses = addCommand('license', 'add, pull, list, save and remove the active licenses');
-  const licenseCommand = <Usage extends string>(usage: Usage, description: string) =>
-    withAdminOptions(licenses.command(usage).description(description));
-  const withChangeOptions = optionSet((command) =>
-    command
-      .option('--dry-run', 'check and preview the change without applying it')
-      .option('--yes', 'make the change even if seats are lost or grants are revoked'),
-  );
-  const loadChanges = () => import('../admin/license-changes.ts');
-  const loadInForce = () => import('../admin/licenses-in-force.ts');
-  withChangeOptions(licenseCommand('add <file...>', 'add licenses on all servers')).action(
-    runs(loadChanges, 'addLicenseFiles'),
-  );
-  licenses
-    .command('pull')
-    .description(
-      "download your vendors' latest license files, and load any that do not require an administrator's approval. Run this command on a server",
-    )
-    .option('--dir <dir>', 'the directory passed to `lic setup`')
-    .addOption(
-      new Option(
-        '-c, --config <file>',
-        'download licenses only for the server that uses this configuration file',
-      ).conflicts('dir'),
-    )
-    .option(
-      '--proxy <url>',
-      'use only this HTTP proxy (LIC_PROXY; default: the proxy given to `lic setup`, or HTTPS_PROXY if there is none)',
-    )
-    .option('--saved', "don't contact the vendor; only load a previously downloaded license file that is now due")
-    .option('--json', 'print one JSON line per vendor')
-    .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
-  licenses
-    .command('admit <key>')
-    .description(
-      "download and load the vendor's new license file, to admit the replacement server that has this identity key. Run this command on an existing server of the triad",
-    )
-    .option('--dir <dir>', 'the directory passed to `lic setup`')
-    .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
-    .option('--yes', "don't ask for confirmation")
-    .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
-  licenseCommand('list', "list the active licenses, and show how each feature's seat count changes over time").action(
-    runs(loadInForce, 'listLicenses'),
-  );
-  licenseCommand('get [id...]', 'print or save the signed files of active licenses (default: all)')
-    .option(
-      '-o, --out <path>',
-      'write the licenses to this file, which must not exist; if the path is a directory, write one file per license',
-    )
-    .action(runs(loadInForce, 'getLicenses'));
-  withChangeOptions(licenseCommand('remove <id...>', 'remove active licenses from all servers')).action(
-    runs(loadChanges, 'removeLicenses'),
-  );
-  withChangeOptions(
-    admin('reload [file...]', "replace all active licenses with these files (default: the server's own license files)"),
-  ).action(runs(loadChanges, 'reload'));
-
   admin('revoke <grant...>', 'revoke grants')
     .option('--reason <text>', 'the reason shown to the client', 'revoked by an administrator')
     .action((grants, options) => send({ verb: 'revoke', grants, reason: options.reason }, options));
@@ -97,7 +38,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--user <user>', "revoke this user's grants, on all hosts unless --host is given")
     .option('--host <host>', 'revoke the grants on this host, for all users unless --user is given')
     .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
-    .action(runs(loadAdmin, 'remove'));
+    .action(runs(() => import('../admin/remove.ts'), 'remove'));
   admin('name [feature] [user]', 'list the owners of named seats, assign a seat to a user, or unassign one with --free')
     .option('--free <user>', "unassign this user's seat and tell the client to stop using it")
     .option('--version <version>', 'the feature version, if several versions have named seats')

@@ -1,6 +1,6 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { changeMadeBy, commandEffects, wordsOf } from './command-effects.ts';
 import { buildProgram } from './program.ts';
 

@@ -76,9 +76,6 @@ export const commandGroups = {
 type Groups = typeof commandGroups;
 type CommandName = { [Heading in keyof Groups]: keyof Groups[Heading] }[keyof Groups];
 
-/** The name of a command that has a group, and its arguments. */
-export type CommandUsage = CommandName | `${CommandName} ${string}`;
-
 /** The commands that most people need. They have fewer headings, so that the help fits a terminal of 24 lines. */
 export const commonCommands: Readonly<Record<string, readonly CommandName[]>> = {
   'Getting started': ['triad', 'checkout', 'run', 'status'],

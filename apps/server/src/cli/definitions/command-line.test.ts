@@ -39,8 +39,6 @@ it('fails the type check if a command and its action differ', () => {
   withCount(addCommand('sign [file]', '')).option('--dry-run').action(runs(load, 'act'));
   // @ts-expect-error The module has no such function.
   command().option('--dry-run').action(runs(load, 'missing'));
-  // @ts-expect-error The command is in no group of the help.
-  addCommand('ungrouped <file>', '');
 });
 
 it('names only declared options in conflicts and implies, which have no types', () => {

@@ -1,7 +1,6 @@
 import type { Command, InferCommandArguments } from '@commander-js/extra-typings';
 import type { AdminRequest } from '@lic/protocol';
 import type { AdminOptions } from '../admin/admin.ts';
-import type { CommandUsage } from './command-groups.ts';
 
 /** Fails to match, and names the options in the compiler's message, unless both sides have the same ones. */
 type SameKeys<Declared, Accepted> = [keyof Declared, keyof Accepted] extends [keyof Accepted, keyof Declared]
@@ -18,8 +17,8 @@ type SameOptions<Given, Taken extends unknown[]> = Given extends [...infer Args,
 
 /** The functions that declare commands. */
 export interface CommandLine {
-  /** Adds a command of `lic`. Its name must be in one of the groups of the help. */
-  readonly addCommand: <Usage extends CommandUsage>(
+  /** Adds a command of `lic`. Also list it in `command-groups.ts`, from which the help is written. */
+  readonly addCommand: <Usage extends string>(
     usage: Usage,
     description: string,
   ) => Command<[...InferCommandArguments<Usage>]>;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { commonCommands } from './command-groups.ts';
 import { buildProgram } from './program.ts';
 

@@ -1,29 +1,38 @@
 import { Command } from '@commander-js/extra-typings';
 import { printError, writeError, writeOut } from '../../output/print.ts';
 import { productVersion } from '../../system/product-version.ts';
+import { addLicenseCommands } from './active-license-commands.ts';
 import { addAdminCommands } from './admin-commands.ts';
-import { commandLineOf } from './command-line.ts';
+import { type CommandLine, commandLineOf } from './command-line.ts';
 import { addHelp } from './help.ts';
 import { addHostingCommands } from './hosting-commands.ts';
-import { addLicenseCommands } from './license-commands.ts';
+import { addInstallCommands } from './install-commands.ts';
+import { addSigningCommands } from './license-commands.ts';
 import { addOfficeCommands } from './office-commands.ts';
 import { joinRepeatedLists } from './options.ts';
+import { addRenewalCommands } from './renewal-commands.ts';
 import { addReportCommands } from './report-commands.ts';
 import { addSalesCommands } from './sales-commands.ts';
 import { addSeatCommands } from './seat-commands.ts';
-import { addServerCommands } from './server-commands.ts';
+import { addServeCommands } from './server-commands.ts';
+import { addSiteCommands } from './site-commands.ts';
 import { addSlurmCommands } from './slurm-commands.ts';
 import { addStatementCommands } from './statement-commands.ts';
+import { addStatusCommands } from './status-commands.ts';
 import { doubtsAboutNames } from './typed-names.ts';
 import { addUserCommands } from './user-commands.ts';
 
 const allCommands = [
-  addLicenseCommands,
+  addSigningCommands,
+  addInstallCommands,
+  (commandLine: CommandLine) => addLicenseCommands(commandLine, addRenewalCommands),
   addSalesCommands,
   addStatementCommands,
   addOfficeCommands,
   addHostingCommands,
-  addServerCommands,
+  addSiteCommands,
+  addServeCommands,
+  addStatusCommands,
   addSeatCommands,
   addSlurmCommands,
   addReportCommands,

@@ -7,7 +7,7 @@ import { durationSchema } from '../../config/duration.ts';
 import { readPem } from '../../files/read-file.ts';
 import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
 import { readTermsFile } from '../../keys/license-input.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { moment } from './options.ts';
 
 it.each([

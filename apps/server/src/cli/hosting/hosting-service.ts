@@ -12,7 +12,6 @@ import type { TlsSettings } from '@lic/sockets/node';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import type { rangesOf } from '../../config/address-ranges.ts';
-import { sharedReaderProcess } from '../../daemon/usage-process.ts';
 import { type Certificate, loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { isWritableDirectory, temporaryRoots } from '../../system/temporary-directories.ts';
@@ -20,6 +19,7 @@ import { monitoringPort } from './monitoring-port.ts';
 import { officePulls } from './office-pulls.ts';
 import { isDatabase, openStorage } from './open-storage.ts';
 import { tlsWithHttps } from './seats-port.ts';
+import { sharedReaderProcess } from './shared-reader-process.ts';
 
 type AddressRanges = ReturnType<typeof rangesOf>;
 

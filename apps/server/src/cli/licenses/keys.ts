@@ -1,24 +1,15 @@
 import { licenseHash, parseLicense, parseTerms } from '@lic/core';
-import { hostFactHashes, needsSharedLog, sharedAddresses, signLicenseWith } from '@lic/core/internal';
+import { needsSharedLog, sharedAddresses, signLicenseWith } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { ignoreInClones } from '@lic/runtime/internal/files';
 import { replaceFile } from '../../files/replace-file.ts';
-import {
-  isKeyFile,
-  loadOrMakeIdentity,
-  makeVendorKey,
-  neverOverwritten,
-  presentVendorKey,
-} from '../../keys/key-files.ts';
+import { isKeyFile, makeVendorKey, neverOverwritten, presentVendorKey } from '../../keys/key-files.ts';
 import { generateLicenseId, issuedNow, readTermsFile } from '../../keys/license-input.ts';
 import { newPassphrase } from '../../keys/passphrase.ts';
 import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
 import { standaloneText } from '../../output/license-kind.ts';
 import { plain, print, printError } from '../../output/print.ts';
-import { requestedAddress } from '../../site/setup/server-addresses.ts';
-import { prepareDirectory } from '../../system/services/standard-place.ts';
-import { explainHost, removableHashes } from './explain-host.ts';
 import { signWarnings } from './sign-warnings.ts';
 
 /** `lic keygen -o DIR`: generates a vendor's key pair. */
@@ -43,32 +34,6 @@ export async function keygen(options: {
   print(`Private key  ${path}  (keep it secret: it can sign licenses)`);
   print(`Public key   ${publicKeyPath}  (compile it into your product)`);
   print(publicKey);
-  return 0;
-}
-
-/** `lic identity [-o DIR]`: generates or shows this server's identity. */
-export async function identity(options: {
-  readonly out: string;
-  readonly address?: string;
-  readonly explain?: boolean;
-  readonly json?: boolean;
-}): Promise<number> {
-  const address = requestedAddress(options.address);
-  prepareDirectory(options.out);
-  const { path, publicKey, hostId, hostFacts, isNew } = await loadOrMakeIdentity(options.out);
-  const { unreadable } = hostFacts;
-  if (unreadable !== undefined) printError(`Warning: This machine has no host id: ${unreadable}.`);
-  if (options.json === true) {
-    const facts =
-      options.explain === true ? { facts: hostFactHashes(hostFacts), removable: removableHashes(hostFacts) } : {};
-    print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts, changed: isNew }));
-    return 0;
-  }
-  print(`${isNew ? 'Generated' : 'Found'} ${path}. Send these lines to the vendor:`);
-  print(`  key     ${publicKey}`);
-  print(`  hostId  ${hostId ?? "(this machine has no usable identifier, so a license can't be bound to it)"}`);
-  print(`  address ${address}`);
-  if (options.explain === true) explainHost(hostFacts);
   return 0;
 }
 

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { beforeEach, expect, it } from 'vitest';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 const guide = readFileSync(new URL('../../../../../docs/sell/from-another-system.md', import.meta.url), 'utf8');
 const [sample] = /^customer,licensee.*?(?=```)/ms.exec(guide)!;

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { requestIn } from './read-request.ts';
 
 it('issues a license for what lic identity prints', async () => {

@@ -6,7 +6,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, Shop } from '@lic/vendor';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { Questions } from '../../site/setup/questions.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 it('lic office orders says what accepting an order would take away', async () => {
   await using directory = await TemporaryDirectory.make();

@@ -6,7 +6,7 @@ import { CapacityReport } from '@lic/usage';
 import { expect, it } from 'vitest';
 import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { TriadLink } from '../admin/triad-link.ts';
 import { wholeSummary } from './figure-source.ts';
 import { strayLimits } from './stray-lines.ts';

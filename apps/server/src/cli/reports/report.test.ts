@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { chainRecord, chainStart } from '@lic/core/internal';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 const example = fileURLToPath(new URL('../../../../../examples/usage-record', import.meta.url));
 const vendor = `${example}/vendor.pub`;

@@ -2,7 +2,7 @@ import { appendFile, cp } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { chainRecord } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 export const example = fileURLToPath(new URL('../../../../../examples/usage-record', import.meta.url));
 

@@ -8,7 +8,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { adviceReasons, recordCsvColumns, summaryColumns } from '@lic/usage/internal';
 import { describe, expect, it } from 'vitest';
 import { expectGenerated } from '../../testing/generated-part.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 const root = fileURLToPath(new URL('../../../../../', import.meta.url));
 const guide = readFileSync(`${root}docs/run/seats/usage.md`, 'utf8');

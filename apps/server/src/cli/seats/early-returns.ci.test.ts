@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { askHttp } from '@lic/support/http-client';
 import { expect, it } from 'vitest';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 const lending = (name: string, limit: object) => ({
   name,

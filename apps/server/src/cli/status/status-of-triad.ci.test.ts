@@ -5,7 +5,7 @@ import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadOrMakeIdentity } from '../../keys/key-files.ts';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 
 const timeout = 90_000;
 const { names } = InProcessTriad;

@@ -5,7 +5,7 @@ import { modeOf } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { backupLineCharsMax } from './backup-file.ts';
 
 // One story: the tests run in their order, on three real servers.

@@ -4,8 +4,9 @@ import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
 import { logDirectory } from '../../config/data-paths.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
+import { lic } from '../../testing/lic.ts';
 import { startWithLedgerVersion } from '../../testing/other-release.ts';
-import { lic, printedBy } from '../../testing/printed.ts';
+import { printedBy } from '../../testing/printed.ts';
 import { GivenBackup } from '../by-key/replacement/given-backup.ts';
 
 const raised = /raises the ledger version from 14 to 15.* no server can run a release older than 1\.1\.0\./;

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { isNewer } from './stopped-triad.ts';
 
 const render = { name: 'render', version: '1.0', count: 10, metered: 'once' };

@@ -8,8 +8,8 @@ import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { logDirectory } from '../../config/data-paths.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
+import { lic } from '../../testing/lic.ts';
 import { startWithLedgerVersion } from '../../testing/other-release.ts';
-import { lic } from '../../testing/printed.ts';
 
 const { max } = ledgerVersions;
 const usable = { code: 0, stdout: expect.not.stringContaining('too new') };

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { type FirewallHost, firewalldAdvice } from '../../system/services/firewalld.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { serverDirectory } from '../../testing/server-directory.ts';
 import { checkFirewall } from './check-firewall.ts';
 

@@ -5,7 +5,7 @@ import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
 import { readServerConfig } from '../../config/server-config.ts';
 import { loadOrMakeIdentity } from '../../keys/key-files.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { prepareTriadDirectory } from './triad-directory.ts';
 
 afterEach(() => void vi.unstubAllEnvs());

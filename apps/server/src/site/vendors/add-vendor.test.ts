@@ -11,7 +11,7 @@ import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
 import { readIdentity } from '../../keys/key-files.ts';
 import { fakeMachine } from '../../testing/fake-machine.ts';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import { chooseAddresses } from './choose-addresses.ts';
 import { draftVendor } from './draft-vendor.ts';
 import { siteView, surveyKeptMs } from './site-view.ts';

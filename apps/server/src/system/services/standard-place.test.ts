@@ -8,7 +8,7 @@ import { firstConfigPath } from '../../config/site-members.ts';
 import { firstConfigIn } from '../../site/by-key/local-site.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
-import { lic } from '../../testing/printed.ts';
+import { lic } from '../../testing/lic.ts';
 import type { ServiceState } from './service-manager.ts';
 import { prepareDirectory } from './standard-place.ts';
 import { services } from './this-system.ts';

@@ -7,7 +7,7 @@ import { silentLogger, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { openHostingService } from '@lic/server/src/cli/hosting/hosting-service.ts';
 import { openOffice } from '@lic/server/src/cli/office/open-office.ts';
-import { lic } from '@lic/server/src/testing/printed.ts';
+import { lic } from '@lic/server/src/testing/lic.ts';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tls } from '@lic/transport-tcp';

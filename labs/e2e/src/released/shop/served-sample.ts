@@ -6,7 +6,7 @@ import { hourMs } from '@lic/interfaces/internal';
 import { PostgresStore } from '@lic/office-postgres';
 import { runtime } from '@lic/runtime';
 import { openOffice } from '@lic/server/src/cli/office/open-office.ts';
-import { lic, type Printed } from '@lic/server/src/testing/printed.ts';
+import { lic, type Printed } from '@lic/server/src/testing/lic.ts';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { ws } from '@lic/transport-ws';

@@ -7,7 +7,7 @@ import { LicProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import * as requests from '../../../remote/requests.ts';
-import { lic } from '../../../testing/printed.ts';
+import { lic } from '../../../testing/lic.ts';
 
 let vendor: HostingVendor;
 let customers = 0;

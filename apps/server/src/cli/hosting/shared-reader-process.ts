@@ -1,0 +1,15 @@
+import type { ReportProcess } from '@lic/hosting/internal';
+import { ReaderProcess, readerThat } from '../../daemon/usage-process.ts';
+import { ownCommand } from '../../system/own-command.ts';
+
+/** Starts a process that reads the usage records of the customers of a hosting process. Each request names its record. */
+export function sharedReaderProcess(): ReportProcess {
+  const running = new ReaderProcess(ownCommand('report', 'read', '.'));
+  return {
+    get isOver() {
+      return running.isOver;
+    },
+    readerOf: (directory) => readerThat((request) => running.ask({ ...request, directory })),
+    end: () => running.stop(),
+  };
+}
