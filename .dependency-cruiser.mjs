@@ -13,8 +13,9 @@ const inDirectories = (names) => `^(${names.join('|')})/`;
 
 /** The two rules of one package: what its sources may import, and what its tests may import in addition. */
 const importTable = Object.entries(mayImport).flatMap(([directory, allowed]) => {
+  const everything = directory.startsWith('apps/') ? /^(packages|apps)\// : /^packages\//;
   const never = Object.keys(mayImport).filter(
-    (name) => !/^(packages\/(?!test-tools\/simulator)|apps\/console$)/.test(name) && name !== directory,
+    (name) => name !== directory && (!everything.test(name) || name === 'packages/test-tools/simulator'),
   );
   /** @type {(name: string, from: object, to: object) => import('dependency-cruiser').IForbiddenRuleType} */
   const rule = (name, from, to) => ({

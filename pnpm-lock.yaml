@@ -58,6 +58,161 @@ importers:
 
   .: {}
 
+  apps/command:
+    dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../common
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/jobs':
+        specifier: workspace:*
+        version: link:../jobs
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../server
+      '@lic/setup':
+        specifier: workspace:*
+        version: link:../setup
+      '@lic/vendor-commands':
+        specifier: workspace:*
+        version: link:../vendor-commands
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+    devDependencies:
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+      '@lic/consensus-etcd':
+        specifier: workspace:*
+        version: link:../../packages/consensus-etcd
+      '@lic/flexnet':
+        specifier: workspace:*
+        version: link:../../packages/integrations/flexnet
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../../packages/server-app
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@lic/usage':
+        specifier: workspace:*
+        version: link:../../packages/shared/usage
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/vendor-office
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
+      ajv:
+        specifier: 8.21.0
+        version: 8.21.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.0
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+
+  apps/common:
+    dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/flexnet':
+        specifier: workspace:*
+        version: link:../../packages/integrations/flexnet
+      '@lic/http-api':
+        specifier: workspace:*
+        version: link:../../packages/integrations/http-api
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../packages/shared/overload
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../../packages/shared/text
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      node-forge:
+        specifier: 'catalog:'
+        version: 1.4.3
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
+      '@types/node-forge':
+        specifier: 'catalog:'
+        version: 1.3.14
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   apps/console:
     dependencies:
       '@lic/core':
@@ -101,6 +256,49 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  apps/jobs:
+    dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../common
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   apps/server:
     dependencies:
       '@commander-js/extra-typings':
@@ -109,6 +307,9 @@ importers:
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../common
       '@lic/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus
@@ -127,12 +328,6 @@ importers:
       '@lic/flexnet':
         specifier: workspace:*
         version: link:../../packages/integrations/flexnet
-      '@lic/hosting':
-        specifier: workspace:*
-        version: link:../../packages/vendor-side/hosting
-      '@lic/hosting-postgres':
-        specifier: workspace:*
-        version: link:../../packages/vendor-side/hosting-postgres
       '@lic/http-api':
         specifier: workspace:*
         version: link:../../packages/integrations/http-api
@@ -142,9 +337,6 @@ importers:
       '@lic/metrics':
         specifier: workspace:*
         version: link:../../packages/shared/metrics
-      '@lic/office-postgres':
-        specifier: workspace:*
-        version: link:../../packages/vendor-side/office-postgres
       '@lic/oidc':
         specifier: workspace:*
         version: link:../../packages/integrations/oidc
@@ -166,9 +358,6 @@ importers:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../../packages/test-tools/testkit
-      '@lic/text':
-        specifier: workspace:*
-        version: link:../../packages/shared/text
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -178,9 +367,6 @@ importers:
       '@lic/usage':
         specifier: workspace:*
         version: link:../../packages/shared/usage
-      '@lic/vendor':
-        specifier: workspace:*
-        version: link:../../packages/vendor-side/vendor-office
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -193,9 +379,6 @@ importers:
       pino:
         specifier: 'catalog:'
         version: 10.4.0
-      yaml:
-        specifier: 'catalog:'
-        version: 2.9.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -209,9 +392,6 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      ajv:
-        specifier: 8.21.0
-        version: 8.21.0
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -225,6 +405,152 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
     publishDirectory: .staged
+
+  apps/setup:
+    dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../common
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../server
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../../packages/server-app
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/vendor-office
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  apps/vendor-commands:
+    dependencies:
+      '@commander-js/extra-typings':
+        specifier: 'catalog:'
+        version: 14.0.0(commander@14.0.3)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../common
+      '@lic/console':
+        specifier: workspace:*
+        version: link:../console
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/flexnet':
+        specifier: workspace:*
+        version: link:../../packages/integrations/flexnet
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/hosting
+      '@lic/hosting-postgres':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/hosting-postgres
+      '@lic/http-api':
+        specifier: workspace:*
+        version: link:../../packages/integrations/http-api
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/metrics':
+        specifier: workspace:*
+        version: link:../../packages/shared/metrics
+      '@lic/office-postgres':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/office-postgres
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../packages/shared/overload
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../server
+      '@lic/setup':
+        specifier: workspace:*
+        version: link:../setup
+      '@lic/sockets':
+        specifier: workspace:*
+        version: link:../../packages/shared/sockets
+      '@lic/text':
+        specifier: workspace:*
+        version: link:../../packages/shared/text
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/vendor-office
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/oidc':
+        specifier: workspace:*
+        version: link:../../packages/integrations/oidc
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
 
   clients/c: {}
 
@@ -398,6 +724,9 @@ importers:
       '@lic/server-app':
         specifier: workspace:*
         version: link:../../packages/server-app
+      '@lic/setup':
+        specifier: workspace:*
+        version: link:../../apps/setup
       '@lic/simulator':
         specifier: workspace:*
         version: link:../../packages/test-tools/simulator
@@ -420,6 +749,9 @@ importers:
         specifier: 'catalog:'
         version: 1.64.1
     devDependencies:
+      '@lic/command':
+        specifier: workspace:*
+        version: link:../../apps/command
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -429,6 +761,9 @@ importers:
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../../apps/common
       '@lic/core':
         specifier: workspace:*
         version: link:../../packages/core
@@ -459,6 +794,9 @@ importers:
       '@lic/vendor':
         specifier: workspace:*
         version: link:../../packages/vendor-side/vendor-office
+      '@lic/vendor-commands':
+        specifier: workspace:*
+        version: link:../../apps/vendor-commands
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -478,6 +816,12 @@ importers:
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@lic/command':
+        specifier: workspace:*
+        version: link:../../apps/command
+      '@lic/common':
+        specifier: workspace:*
+        version: link:../../apps/common
       '@lic/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus
@@ -493,6 +837,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
+      '@lic/jobs':
+        specifier: workspace:*
+        version: link:../../apps/jobs
       '@lic/office-postgres':
         specifier: workspace:*
         version: link:../../packages/vendor-side/office-postgres
@@ -508,6 +855,9 @@ importers:
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
+      '@lic/setup':
+        specifier: workspace:*
+        version: link:../../apps/setup
       '@lic/simulator':
         specifier: workspace:*
         version: link:../../packages/test-tools/simulator
@@ -532,6 +882,9 @@ importers:
       '@lic/vendor':
         specifier: workspace:*
         version: link:../../packages/vendor-side/vendor-office
+      '@lic/vendor-commands':
+        specifier: workspace:*
+        version: link:../../apps/vendor-commands
       '@opentelemetry/api':
         specifier: 1.9.0
         version: 1.9.0
@@ -574,6 +927,9 @@ importers:
       '@lic/client':
         specifier: workspace:*
         version: link:../../packages/client
+      '@lic/command':
+        specifier: workspace:*
+        version: link:../../apps/command
       '@lic/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus

@@ -1,7 +1,8 @@
 import { preset } from '../../tooling/bundling/tsup.ts';
 
 export default {
-  ...preset({ entry: { index: 'src/index.ts', testing: 'src/test-server/index.ts' } }),
+  // `@lic/common` is not published.
+  ...preset({ entry: { index: 'src/index.ts', testing: 'src/test-server/index.ts' }, noExternal: [/^@lic\/common\//] }),
   // The launcher finds the bundled command relative to its own file.
   external: [/^node:/, '@lic/server/bin/launch.js'],
 };

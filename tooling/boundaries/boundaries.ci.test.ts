@@ -62,7 +62,11 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/interfaces/src/internal.ts': ['export {};'],
   'packages/core/src/shares.ts': ["import '@lic/interfaces/internal';"],
   'examples/unix-transport/src/index.ts': ["import '@lic/interfaces/internal';", 'examples-import-public-entries'],
-  'apps/server/src/main.ts': ["import '@lic/simulator/main';", 'server-imports'],
+  'apps/command/src/main.ts': ["import '@lic/simulator/main';", 'command-imports'],
+  'apps/command/src/program.ts': ["import '@lic/setup/commands';"],
+  'apps/setup/src/commands.ts': ['export {};'],
+  'apps/server/src/commands.ts': ["import '@lic/setup/commands';", 'server-imports'],
+  'apps/jobs/src/commands.ts': ["import '@lic/server/commands';", 'jobs-imports'],
 };
 
 /** Makes each package of the sample importable by its name, with an entry point for each of its source files. */

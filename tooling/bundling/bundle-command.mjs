@@ -13,10 +13,13 @@ import { reviewProgramDefinition } from './bundle-review-program.mjs';
 /** The directory of the package `@lic/server`. */
 export const serverDirectory = join(root, 'apps/server');
 
-/** The module from which the command is bundled. */
-export const commandEntry = join(serverDirectory, 'src/main.ts');
+/** The directory of the private package that puts the command together. `@lic/server` ships its bundle. */
+export const commandDirectory = join(root, 'apps/command');
 
-/** The script's path in that package. `bin/launch.js` runs it. */
+/** The module from which the command is bundled. */
+export const commandEntry = join(commandDirectory, 'src/main.ts');
+
+/** The script's path in `@lic/server`. `bin/launch.js` runs it. */
 export const commandScript = 'dist/command/lic.cjs';
 
 /**

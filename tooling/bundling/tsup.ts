@@ -36,7 +36,7 @@ const fromSources: NonNullable<Options['plugins']>[number] = {
 export const labPreset = (entry: Record<string, string>): Options => ({
   ...preset({
     entry,
-    noExternal: [/^@lic\/(simulator|bench|fault-lab|server\/src)\b/, /^@lic\/.+\/internal\/testing$/],
+    noExternal: [/^@lic\/(simulator|bench|fault-lab|[\w-]+\/src)\b/, /^@lic\/.+\/internal\/testing$/],
   }),
   external: [/^node:/, /^@lic\//, 'esbuild'],
   plugins: [fromSources],

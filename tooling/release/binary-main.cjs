@@ -12,7 +12,7 @@ const { Script } = require('node:vm');
 /** @param {string} name */
 const asset = (name) => Buffer.from(/** @type {ArrayBuffer} */ (getRawAsset(name)));
 
-const bundle = /** @type {{ exports: typeof import('../../apps/server/src/main.ts') }} */ ({});
+const bundle = /** @type {{ exports: typeof import('../../apps/command/src/main.ts') }} */ ({});
 const script = new Script(asset('script').toString('latin1'), { filename: 'lic.cjs', cachedData: asset('cache') });
 /** @type {(module: object, load: typeof require) => void} */ (script.runInThisContext())(bundle, require);
 void bundle.exports.start();

@@ -2,6 +2,7 @@
 // materials (CycloneDX 1.6), and the license texts of packages.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { commandDirectory, serverDirectory } from '../bundling/bundle-command.mjs';
 import { manifestOf, packageDirectories, publishedDirectories, withDependencies } from '../workspace/packages.mjs';
 import { root } from '../workspace/process.mjs';
 import { missingCSources, opensslSource, windowsRuntime } from './c-dependencies.mjs';
@@ -10,14 +11,15 @@ import { missingForServiceHost, serviceHostRuntime } from './service-host.mjs';
 /** @typedef {{ name: string; version: string; license?: string; directory: string }} Component */
 
 /**
- * The third-party dependencies of the packages in these directories, sorted by name.
+ * The third-party dependencies of the packages in these directories, sorted by name. Those of `@lic/server` include
+ * those of its bundled command.
  *
  * @param {readonly string[]} directories
  * @returns {Component[]}
  */
 export const componentsOf = (directories) => {
   const own = packageDirectories();
-  return withDependencies(directories)
+  return withDependencies(directories.includes(serverDirectory) ? [...directories, commandDirectory] : directories)
     .filter((directory) => !own.includes(directory))
     .map((directory) => ({ ...manifestOf(directory), directory }))
     .sort((one, other) => one.name.localeCompare(other.name));

@@ -120,7 +120,8 @@ export const shippedDependenciesOf = (directory) => {
   if (directory === clientDirectory)
     return dependenciesOf(directory).filter((other) => !bundledIntoClient.includes(manifestOf(other).name));
   if (directory !== serverDirectory) return dependenciesOf(directory);
-  const imported = reachedFrom(['src/index.ts', 'src/test-server/index.ts'].map((entry) => join(directory, entry)))
+  const entries = ['src/index.ts', 'src/test-server/index.ts'].map((entry) => join(directory, entry));
+  const imported = reachedFrom(entries)
     .flatMap(importsOf)
     .map((name) => name.replace(/\/internal(\/.+)?$/, ''));
   return dependenciesOf(directory).filter((other) => imported.includes(manifestOf(other).name));
@@ -144,13 +145,18 @@ const builtFiles = (directory, { exports, imports }) => {
   return reachedFrom(entries.map((entry) => join(directory, entry))).map((path) => relative(directory, path));
 };
 
-/** These files, and all files that they reach by relative imports. @param {readonly string[]} entries */
+/**
+ * These files, and all files that they reach by relative imports, or in `@lic/common`, which is bundled.
+ *
+ * @param {readonly string[]} entries
+ */
 const reachedFrom = (entries) => {
   const found = new Set(entries);
   for (const path of found)
     for (const fileName of importsOf(path)) {
       const name = path.endsWith('.d.ts') ? fileName.replace(/\.[jt]s$/, '.d.ts') : fileName;
       if (name.startsWith('.')) found.add(join(dirname(path), name));
+      else if (name.startsWith('@lic/common/')) found.add(join(root, name.replace('@lic', 'apps')));
     }
   return [...found];
 };

@@ -9,7 +9,12 @@ import { changelogFile, hasEntryFor, pendingChanges } from './changelog.mjs';
 
 /** Sources that reach users through another directory than their own. */
 const shippedWith = Object.entries({
+  'apps/command/src/': 'apps/server',
+  'apps/common/src/': 'apps/server',
   'apps/console/src/': 'apps/server',
+  'apps/jobs/src/': 'apps/server',
+  'apps/setup/src/': 'apps/server',
+  'apps/vendor-commands/src/': 'apps/server',
   'packaging/': 'apps/server',
   'tooling/client-bundle/small-zod.mjs': 'packages/client',
   'clients/c/include/lic.hpp': 'clients/cpp',

@@ -25,6 +25,7 @@ test.for([
   ['packages/core/src/index.ts', '@lic/core'],
   ['packages/shared/usage/src/csv/rows.ts', '@lic/usage'],
   ['apps/console/src/main.tsx', '@lic/server'],
+  ['apps/jobs/src/commands.ts', '@lic/server'],
   ['clients/c/src/client.c', '@lic/client-c'],
   ['clients/c/include/lic.hpp', '@lic/client-cpp'],
 ] as const)('a release with a change of %s needs a changeset for %s', ([path, name]) => {

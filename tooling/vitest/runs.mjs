@@ -33,12 +33,12 @@ const testsOnNewerEtcd = [
 
 /** Tests of commands on real servers. CI runs them on the newest Node, and the long run also on the machine's. */
 const commandTests = [
-  'apps/server/src/cli/admin/license-changes.ci.test.ts',
-  'apps/server/src/cli/commands-on-triad.ci.test.ts',
-  'apps/server/src/daemon/alerts/alerts.ci.test.ts',
-  'apps/server/src/daemon/http-seats.ci.test.ts',
-  'apps/server/src/site/backup/backup.ci.test.ts',
-  'apps/server/src/site/triad/triad-directory.ci.test.ts',
+  'apps/command/src/tests/server/cli/admin/license-changes.ci.test.ts',
+  'apps/command/src/tests/commands-on-triad.ci.test.ts',
+  'apps/command/src/tests/server/daemon/alerts/alerts.ci.test.ts',
+  'apps/command/src/tests/server/daemon/http-seats.ci.test.ts',
+  'apps/command/src/tests/server/backup/backup.ci.test.ts',
+  'apps/command/src/tests/setup/triad/triad-directory.ci.test.ts',
   'labs/e2e/src/run-and-agent.ci.test.ts',
 ];
 

@@ -1,8 +1,8 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
 import { changeMadeBy, commandEffects, wordsOf } from './command-effects.ts';
 import { buildProgram } from './program.ts';
+import { lic } from './testing/lic.ts';
 
 const below = (command: CommandUnknownOpts): CommandUnknownOpts[] =>
   command.commands.flatMap((inner) => [inner, ...below(inner)]);

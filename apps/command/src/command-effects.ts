@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from '@commander-js/extra-typings';
-import { quoted } from '../../system/shell-words.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 
 /** A command as it was typed. */
 interface Invocation {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
 import { commonCommands } from './command-groups.ts';
 import { buildProgram } from './program.ts';
+import { lic } from './testing/lic.ts';
 
 const program = buildProgram(() => {});
 const names = program

@@ -1,5 +1,5 @@
 import type { Command, CommandUnknownOpts } from '@commander-js/extra-typings';
-import { writeOut } from '../../output/print.ts';
+import { writeOut } from '@lic/common/src/output/print.ts';
 import { commandGroups, commonCommands } from './command-groups.ts';
 
 const usage = 'Usage: lic [-h | --help] [-V | --version] COMMAND ...';

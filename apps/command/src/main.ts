@@ -5,22 +5,30 @@
  */
 
 import { CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { withPriority } from '@lic/common/src/output/journal.ts';
+import { jsonError } from '@lic/common/src/output/json-error.ts';
+import {
+  outputFailure,
+  outputWrites,
+  plain,
+  printAsLog,
+  printError,
+  printResult,
+  style,
+} from '@lic/common/src/output/print.ts';
+import { hideSecretArguments } from '@lic/common/src/system/command-line-secrets.ts';
+import { survivesHangUps } from '@lic/common/src/system/hang-up.ts';
+import { startLookupThreads } from '@lic/common/src/system/lookup-threads.ts';
+import { closeLostStreams } from '@lic/common/src/system/lost-terminal.ts';
+import { closeUnaskedDebugger } from '@lic/common/src/system/no-debugger.ts';
+import { installPlugIns } from '@lic/common/src/system/plug-ins.ts';
+import { usageError, usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { changeMadeBy, printsLog } from './cli/definitions/command-effects.ts';
-import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
-import { buildProgram } from './cli/definitions/program.ts';
-import type { PlugIns } from './daemon/plug-ins.ts';
-import { withPriority } from './output/journal.ts';
-import { jsonError } from './output/json-error.ts';
-import { outputFailure, outputWrites, plain, printAsLog, printError, printResult, style } from './output/print.ts';
-import { hideSecretArguments } from './system/command-line-secrets.ts';
-import { survivesHangUps } from './system/hang-up.ts';
-import { startLookupThreads } from './system/lookup-threads.ts';
-import { closeLostStreams } from './system/lost-terminal.ts';
-import { closeUnaskedDebugger } from './system/no-debugger.ts';
-import { installPlugIns } from './system/plug-ins.ts';
-import { usageError, usageErrorCodes } from './system/usage-error.ts';
+import type { PlugIns } from '@lic/server/src/daemon/plug-ins.ts';
+import { changeMadeBy, printsLog } from './command-effects.ts';
+import { argumentsForName, withLongOptions } from './other-names.ts';
+import { buildProgram } from './program.ts';
 
 process.once('exit', closeLostStreams);
 
@@ -44,7 +52,7 @@ export async function run(args: readonly string[], plugIns?: PlugIns): Promise<n
   const writesBefore = outputWrites();
   try {
     if (plugIns !== undefined) {
-      const { checkPlugIns } = await import('./config/check-plug-ins.ts');
+      const { checkPlugIns } = await import('@lic/server/src/daemon/check-plug-ins.ts');
       installPlugIns(checkPlugIns(plugIns));
     }
     await program.parseAsync(withLongOptions(args), { from: 'user' });
@@ -114,8 +122,8 @@ export async function start(plugIns?: PlugIns): Promise<void> {
 export async function preload(): Promise<void> {
   buildProgram(() => {});
   await Promise.all([
-    import('./cli/seats/run.ts'),
-    import('./jobs/seats/client-seats.ts'),
-    import('./remote/server-list.ts'),
+    import('@lic/jobs/src/cli/run.ts'),
+    import('@lic/jobs/src/seats/client-seats.ts'),
+    import('@lic/common/src/remote/server-list.ts'),
   ]);
 }

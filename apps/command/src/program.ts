@@ -1,44 +1,21 @@
 import { Command } from '@commander-js/extra-typings';
-import { printError, writeError, writeOut } from '../../output/print.ts';
-import { productVersion } from '../../system/product-version.ts';
-import { addLicenseCommands } from './active-license-commands.ts';
-import { addAdminCommands } from './admin-commands.ts';
-import { type CommandLine, commandLineOf } from './command-line.ts';
+import { type CommandLine, commandLineOf } from '@lic/common/src/command-line/command-line.ts';
+import { joinRepeatedLists } from '@lic/common/src/command-line/options.ts';
+import { printError, writeError, writeOut } from '@lic/common/src/output/print.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
+import { addJobCommands } from '@lic/jobs/src/commands.ts';
+import { addServerCommands } from '@lic/server/src/commands.ts';
+import { addRenewalCommands, addSetupCommands } from '@lic/setup/src/commands.ts';
+import { addVendorCommands } from '@lic/vendor-commands/src/commands.ts';
 import { addHelp } from './help.ts';
-import { addHostingCommands } from './hosting-commands.ts';
-import { addInstallCommands } from './install-commands.ts';
-import { addSigningCommands } from './license-commands.ts';
-import { addOfficeCommands } from './office-commands.ts';
-import { joinRepeatedLists } from './options.ts';
-import { addRenewalCommands } from './renewal-commands.ts';
-import { addReportCommands } from './report-commands.ts';
-import { addSalesCommands } from './sales-commands.ts';
-import { addSeatCommands } from './seat-commands.ts';
-import { addServeCommands } from './server-commands.ts';
-import { addSiteCommands } from './site-commands.ts';
-import { addSlurmCommands } from './slurm-commands.ts';
-import { addStatementCommands } from './statement-commands.ts';
-import { addStatusCommands } from './status-commands.ts';
 import { doubtsAboutNames } from './typed-names.ts';
-import { addUserCommands } from './user-commands.ts';
 
-const allCommands = [
-  addSigningCommands,
-  addInstallCommands,
-  (commandLine: CommandLine) => addLicenseCommands(commandLine, addRenewalCommands),
-  addSalesCommands,
-  addStatementCommands,
-  addOfficeCommands,
-  addHostingCommands,
-  addSiteCommands,
-  addServeCommands,
-  addStatusCommands,
-  addSeatCommands,
-  addSlurmCommands,
-  addReportCommands,
-  addAdminCommands,
-  addUserCommands,
-];
+function addAllCommands(commandLine: CommandLine): void {
+  addServerCommands(commandLine, addRenewalCommands);
+  addJobCommands(commandLine);
+  addSetupCommands(commandLine);
+  addVendorCommands(commandLine);
+}
 
 /**
  * Builds the command line. `setExitCode` receives the exit code of the command; usage errors are thrown as
@@ -58,7 +35,8 @@ export function buildProgram(setExitCode: (code: number) => void, firstArgument?
     .configureOutput({ writeOut, writeErr: writeError })
     .showHelpAfterError('See `lic --help` or `lic help COMMAND`.');
   const commandLine = commandLineOf(program, setExitCode);
-  for (const add of firstArgument === 'run' ? [addSeatCommands] : allCommands) add(commandLine);
+  if (firstArgument === 'run') addJobCommands(commandLine);
+  else addAllCommands(commandLine);
   joinRepeatedLists(program);
   addHelp(program);
   return program;

@@ -7,9 +7,9 @@ const { Script } = require('node:vm');
 const folder = join(__dirname, '../dist/command');
 const filename = join(folder, 'lic.cjs');
 
-/** @typedef {typeof import('../src/main.ts')} Command */
+/** @typedef {{ start(plugIns?: object): Promise<void>; preload(): Promise<void> }} Command */
 
-/** @param {Parameters<Command['start']>[0]} [plugIns] */
+/** @param {object} [plugIns] */
 async function launch(plugIns) {
   if (!fs.existsSync(filename)) {
     process.stderr.write('lic: not built yet: npm run build\n');

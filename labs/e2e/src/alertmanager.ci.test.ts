@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { channelsOf, sampleAlert, startHttpServer } from '@lic/server/src/testing/alert-receivers.ts';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
 import { spawnSync } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';

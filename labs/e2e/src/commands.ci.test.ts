@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import type { StatusReport } from '@lic/protocol';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { isAlive, LicProcess } from '@lic/support/lic-process';
 import { patientOptions } from '@lic/support/patient-profile';

@@ -1,7 +1,7 @@
+import { askAdmin } from '@lic/common/src/remote/requests.ts';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
 import type { AdminRequest } from '@lic/protocol';
 import { grantPageSchema, queuePageSchema, usageSchema } from '@lic/protocol/internal/api';
-import { askAdmin } from '@lic/server/src/remote/requests.ts';
-import { resolveAccess, resolveServers } from '@lic/server/src/remote/server-list.ts';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { expect, it } from 'vitest';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { spawnSync } from '@lic/support/children';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 

@@ -1,6 +1,6 @@
-import { takeFromAgent } from '@lic/server/src/jobs/seats/agent-seats.ts';
-import { isHeld } from '@lic/server/src/jobs/seats/held-seats.ts';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
+import { takeFromAgent } from '@lic/jobs/src/seats/agent-seats.ts';
+import { isHeld } from '@lic/jobs/src/seats/held-seats.ts';
 import { isAlive, LicProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 

@@ -1,6 +1,6 @@
 import { symlink, writeFile } from 'node:fs/promises';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { lic as command } from '@lic/support/lic-process';
 import { outputOf } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';

@@ -1,5 +1,5 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office } from '@lic/vendor';

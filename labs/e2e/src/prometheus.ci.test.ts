@@ -3,7 +3,7 @@ import { get } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { spawnSync } from '@lic/support/children';
 import { asDaemon } from '@lic/support/daemon';
 import { freeBasePort } from '@lic/support/free-ports';

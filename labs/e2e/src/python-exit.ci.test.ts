@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { needs } from '@lic/support/built-once';
 import { inRepository } from '@lic/support/repository';
 import { expect, it, onTestFinished } from 'vitest';

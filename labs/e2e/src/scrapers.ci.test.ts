@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createClient } from '@lic/client';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { slowProfileSetting } from '@lic/support/patient-profile';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';

@@ -2,9 +2,9 @@
 
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { lic as licInProcess } from '@lic/command/src/testing/lic.ts';
 import { parseLicense } from '@lic/core';
-import { prepareTriadDirectory } from '@lic/server/src/site/triad/triad-directory.ts';
-import { lic as licInProcess } from '@lic/server/src/testing/lic.ts';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { spawnSync } from '@lic/support/children';
 import { freeBasePort } from '@lic/support/free-ports';
 import { lic, RunningProcess } from '@lic/support/lic-process';

@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import { procTable } from '@lic/server/src/jobs/run/process-table.ts';
-import { processFacts } from '@lic/server/src/system/process-facts.ts';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
+import { processFacts } from '@lic/common/src/system/process-facts.ts';
+import { procTable } from '@lic/jobs/src/run/process-table.ts';
 import { exitCodeOf } from '@lic/support/children';
 import { licCommand } from '@lic/support/lic-process';
 import { until } from '@lic/support/waiting';

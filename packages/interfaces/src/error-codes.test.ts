@@ -15,7 +15,7 @@ const sourcesBelow = (directory: string): string[] => {
 
 /** Only tests use the simulator. */
 const sources = [
-  join(root, 'apps/server/src'),
+  ...sourcesBelow(join(root, 'apps')).filter((path) => !path.endsWith(join('console', 'src'))),
   ...sourcesBelow(join(root, 'packages')).filter((path) => !path.endsWith(join('simulator', 'src'))),
 ];
 

@@ -1,6 +1,6 @@
 import { Command, type CommandUnknownOpts, type Option } from '@commander-js/extra-typings';
-import { withAdminOptions } from '../cli/definitions/options.ts';
-import { buildProgram } from '../cli/definitions/program.ts';
+import { withAdminOptions } from '@lic/common/src/command-line/options.ts';
+import { buildProgram } from '../program.ts';
 
 /** Options of all administrative commands, which the page explains once. */
 export const commonOptions = withAdminOptions(new Command()).options;

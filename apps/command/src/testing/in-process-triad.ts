@@ -1,10 +1,15 @@
 import { writeFile } from 'node:fs/promises';
 import { type Client, createClient } from '@lic/client';
+import { readServerConfig, type ServerConfig, type ServerConfigFile } from '@lic/common/src/config/server-config.ts';
+import { loadOrMakeIdentity, makeVendorKey } from '@lic/common/src/keys/key-files.ts';
 import { type Logger, silentLogger } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { statusReportSchema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
+import { LiveSettings } from '@lic/server/src/daemon/live-settings.ts';
+import { composeServer } from '@lic/server/src/daemon/serve.ts';
 import type { Server } from '@lic/server-app';
+import { prepareTriadDirectory, type TriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { patientProfile } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -12,11 +17,6 @@ import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
 import { directoryReader, withEstimates } from '@lic/usage/node';
 import { expect } from 'vitest';
-import { readServerConfig, type ServerConfig, type ServerConfigFile } from '../config/server-config.ts';
-import { LiveSettings } from '../daemon/live-settings.ts';
-import { composeServer } from '../daemon/serve.ts';
-import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
-import { prepareTriadDirectory, type TriadDirectory } from '../site/triad/triad-directory.ts';
 import { lic, type Printed } from './lic.ts';
 
 /** A server's rank or name. */

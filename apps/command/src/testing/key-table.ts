@@ -1,6 +1,6 @@
+import { bareSchema, keysOf } from '@lic/common/src/config/config-issues.ts';
 import { stringify } from 'yaml';
 import * as z from 'zod';
-import { bareSchema, keysOf } from '../config/config-issues.ts';
 
 /** The reference of all keys of a configuration, as a table in Markdown. Keys within an object have rows of their own. */
 export function keyTable(schema: z.ZodType): string {

@@ -1,5 +1,5 @@
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { run } from '../main.ts';
-import { printedBy } from './printed.ts';
 
 /** The exit code and output of a command that ran in this process. */
 export interface Printed {

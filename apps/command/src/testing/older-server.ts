@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
+import { readIdentity } from '@lic/common/src/keys/key-files.ts';
 import { ed25519Scheme } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { welcomeText } from '@lic/protocol/internal';
-import { readIdentity } from '../keys/key-files.ts';
 import type { InProcessTriad } from './in-process-triad.ts';
 import { type Tampering, tamperingRelay } from './tampering-relay.ts';
 

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import type { SchemaKind } from '@lic/common/src/files/schema-kinds.ts';
 import { inRepository } from '@lic/support/repository';
 import { Ajv, type ValidateFunction } from 'ajv';
 import { parse } from 'yaml';
-import type { SchemaKind } from '../files/schema-kinds.ts';
 
 /** Strict about unknown keywords. Formats are only hints, since zod adds a pattern to those that matter. */
 const ajv = new Ajv({ validateFormats: false, strictTypes: false, strictTuples: false });

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
+import { readCertificate } from '@lic/common/src/keys/certificate-files.ts';
+import { issue } from '@lic/common/src/testing/test-certificates.ts';
+import { readConfiguredTls } from '@lic/server/src/daemon/live-settings.ts';
 import { spawnSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { openStore } from '@lic/vendor-commands/src/office/open-office.ts';
 import { afterAll, describe, expect, it } from 'vitest';
-import { readConfiguredTls } from '../daemon/live-settings.ts';
-import { readCertificate } from '../keys/certificate-files.ts';
-import { issue } from '../testing/test-certificates.ts';
-import { openStore } from './office/open-office.ts';
 
 const directory = await TemporaryDirectory.make();
 afterAll(() => directory[Symbol.asyncDispose]());

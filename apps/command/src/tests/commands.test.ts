@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { chmod, readFile, writeFile } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
+import { loadOrMakeAdminToken } from '@lic/common/src/config/admin-token.ts';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished } from 'vitest';
-import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { lic } from '../testing/lic.ts';
 
 it.each([

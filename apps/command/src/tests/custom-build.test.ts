@@ -1,18 +1,18 @@
+import { hostIn } from '@lic/common/src/config/address.ts';
+import { addressServers } from '@lic/common/src/config/server-addresses.ts';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { listServers } from '@lic/common/src/remote/server-list.ts';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
+import { installPlugIns } from '@lic/common/src/system/plug-ins.ts';
+import { serviceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 import type { SharedConsensus, TransportFactory } from '@lic/interfaces';
+import { planRestore } from '@lic/server/src/backup/plan-restore.ts';
+import { checkPlugIns } from '@lic/server/src/daemon/check-plug-ins.ts';
+import { logOptions } from '@lic/server/src/daemon/log-options.ts';
+import type { PlugIns } from '@lic/server/src/daemon/plug-ins.ts';
 import { tcp } from '@lic/transport-tcp';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { hostIn } from '../config/address.ts';
-import { checkPlugIns } from '../config/check-plug-ins.ts';
-import { parseServerConfig } from '../config/server-config.ts';
-import { logOptions } from '../daemon/log-options.ts';
-import type { PlugIns } from '../daemon/plug-ins.ts';
-import { listServers } from '../remote/server-list.ts';
-import { planRestore } from '../site/backup/plan-restore.ts';
-import { addressServers } from '../site/setup/server-addresses.ts';
-import { ownCommand } from '../system/own-command.ts';
-import { installPlugIns } from '../system/plug-ins.ts';
-import { serviceOf } from '../system/services/standard-place.ts';
-import { services } from '../system/services/this-system.ts';
 
 const serving =
   (...schemes: string[]): TransportFactory =>

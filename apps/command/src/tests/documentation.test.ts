@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
+import { configSchema } from '@lic/common/src/config/config-keys.ts';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
+import { expectGenerated } from '@lic/common/src/testing/generated-part.ts';
 import type { DenialCodeEntry } from '@lic/core';
 import { denialCodes } from '@lic/core/internal';
 import { type NoticeCodeEntry, noticeCodes } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
-import { configSchema } from '../config/config-keys.ts';
-import { parseServerConfig } from '../config/server-config.ts';
-import { usageErrorCodes } from '../system/usage-error.ts';
 import { commandTable, commonOptions } from '../testing/command-reference.ts';
-import { expectGenerated } from '../testing/generated-part.ts';
 import { keyTable } from '../testing/key-table.ts';
 import { messageTables } from '../testing/message-tables.ts';
 import { verbTable } from '../testing/verb-table.ts';

@@ -1,10 +1,10 @@
 // The package has been upgraded, but the machine's server still runs its former release.
 import { readFile, writeFile } from 'node:fs/promises';
+import { OwnServer } from '@lic/setup/src/by-key/own-server.ts';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
 import { lic } from '../testing/lic.ts';
 import { type OlderRelease, olderServer, reportOfOlderRelease } from '../testing/older-server.ts';
-import { OwnServer } from './by-key/own-server.ts';
 
 let triad: InProcessTriad;
 

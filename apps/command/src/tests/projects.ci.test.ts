@@ -1,14 +1,14 @@
 import { writeFile } from 'node:fs/promises';
 import { createClient } from '@lic/client/node';
+import { seatRequestOf } from '@lic/common/src/command-line/seat-options.ts';
+import { clientOptions } from '@lic/common/src/remote/server-list.ts';
+import { startAgent } from '@lic/jobs/src/cli/agent.ts';
+import { bookingSource, newBookingKey } from '@lic/jobs/src/seats/booking-source.ts';
+import { isHeld } from '@lic/jobs/src/seats/held-seats.ts';
+import { type SeatSource, seatSource } from '@lic/jobs/src/seats/seat-source.ts';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { bookingSource, newBookingKey } from '../jobs/seats/booking-source.ts';
-import { isHeld } from '../jobs/seats/held-seats.ts';
-import { seatRequestOf } from '../jobs/seats/seat-options.ts';
-import { type SeatSource, seatSource } from '../jobs/seats/seat-source.ts';
-import { clientOptions } from '../remote/server-list.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { startAgent } from './seats/agent.ts';
 
 let triad: InProcessTriad;
 let dir: string;

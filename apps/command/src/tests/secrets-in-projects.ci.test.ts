@@ -1,14 +1,14 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { loadOrMakeAdminToken } from '@lic/common/src/config/admin-token.ts';
+import { readSigningKey } from '@lic/common/src/keys/signing-key.ts';
+import { JobFiles } from '@lic/jobs/src/slurm/job-files.ts';
 import { runtime } from '@lic/runtime';
 import { writeSecretFile } from '@lic/runtime/internal/files';
 import { execFileAsync } from '@lic/support/children';
 import { commitAll, git, hasGit } from '@lic/support/git';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
-import { loadOrMakeAdminToken } from '../config/admin-token.ts';
-import { JobFiles } from '../jobs/slurm/job-files.ts';
-import { readSigningKey } from '../keys/signing-key.ts';
 import { lic } from '../testing/lic.ts';
 
 const manifest = (fields: object = {}): string => JSON.stringify({ name: 'product', version: '1.0.0', ...fields });

@@ -1,11 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import type { Client } from '@lic/client';
+import { seatRequestOf } from '@lic/common/src/command-line/seat-options.ts';
+import { takeSeats } from '@lic/jobs/src/seats/client-seats.ts';
 import { askHttp } from '@lic/support/http-client';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { takeSeats } from '../jobs/seats/client-seats.ts';
-import { seatRequestOf } from '../jobs/seats/seat-options.ts';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
 import { lic } from '../testing/lic.ts';
 

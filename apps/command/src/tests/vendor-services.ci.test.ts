@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { issue } from '@lic/common/src/testing/test-certificates.ts';
 import { askHttp } from '@lic/support/http-client';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { lic } from '../testing/lic.ts';
-import { issue } from '../testing/test-certificates.ts';
 
 /** The headers of a balancer's own connections: version 2 with addresses and padding, as AWS sends it, and version 1. */
 const ownHeaders = [

@@ -1,6 +1,6 @@
 import type { Command, InferCommandArguments } from '@commander-js/extra-typings';
 import type { AdminRequest } from '@lic/protocol';
-import type { AdminOptions } from '../admin/admin.ts';
+import type { AdminOptions } from '../remote/admin.ts';
 
 /** Fails to match, and names the options in the compiler's message, unless both sides have the same ones. */
 type SameKeys<Declared, Accepted> = [keyof Declared, keyof Accepted] extends [keyof Accepted, keyof Declared]
@@ -17,7 +17,7 @@ type SameOptions<Given, Taken extends unknown[]> = Given extends [...infer Args,
 
 /** The functions that declare commands. */
 export interface CommandLine {
-  /** Adds a command of `lic`. Also list it in `command-groups.ts`, from which the help is written. */
+  /** Adds a command of `lic`. Also list it in the help's `command-groups.ts`, in `apps/command`. */
   readonly addCommand: <Usage extends string>(
     usage: Usage,
     description: string,
@@ -51,7 +51,7 @@ export function commandLineOf(program: Command, setExitCode: (code: number) => v
       async (...args) =>
         setExitCode(await (await load())[name](...args)),
     async send(request, options) {
-      const { admin } = await import('../admin/admin.ts');
+      const { admin } = await import('../remote/admin.ts');
       setExitCode(await admin(request, options));
     },
   };

@@ -1,7 +1,7 @@
 import { Command } from '@commander-js/extra-typings';
 import { expect, it } from 'vitest';
-import { collect, withSeatOptions } from '../../cli/definitions/options.ts';
 import { type CountOptions, featureCounts } from './feature-counts.ts';
+import { collect, withSeatOptions } from './options.ts';
 import { seatRequestOf } from './seat-options.ts';
 
 function parsed(line: string): readonly [readonly string[], CountOptions] {

@@ -1,4 +1,4 @@
-import { usageError } from '../../system/usage-error.ts';
+import { usageError } from '../system/usage-error.ts';
 
 /** The number of seats that a request asks for of one feature. */
 export interface SeatCount {

@@ -8,9 +8,9 @@ import {
   type OptionValues,
 } from '@commander-js/extra-typings';
 import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces/internal';
-import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
-import { waitMsMax } from '../../jobs/seats/seat-options.ts';
-import { services } from '../../system/services/this-system.ts';
+import { services } from '../system/services/this-system.ts';
+import type { CountArgument, CountOptions } from './feature-counts.ts';
+import { waitMsMax } from './seat-options.ts';
 
 const numberParser =
   (expected: string, isValid: (value: number) => boolean) =>

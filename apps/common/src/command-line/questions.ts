@@ -1,9 +1,9 @@
 import { createInterface, type Interface } from 'node:readline';
 import { isLicError, LicError } from '@lic/interfaces';
-import type { Keyboard } from '../../keys/passphrase.ts';
-import { plain, printError } from '../../output/print.ts';
-import { homeDirectory } from '../../system/own-user.ts';
-import { usageError } from '../../system/usage-error.ts';
+import type { Keyboard } from '../keys/passphrase.ts';
+import { plain, printError } from '../output/print.ts';
+import { homeDirectory } from '../system/own-user.ts';
+import { usageError } from '../system/usage-error.ts';
 
 /** A value that is given by an option, or else typed. */
 export interface Question<Value> {

@@ -1,4 +1,4 @@
-import { usageError } from '../../system/usage-error.ts';
+import { usageError } from '../system/usage-error.ts';
 import { type CountOptions, checkedCount, featureCounts, type SeatCount } from './feature-counts.ts';
 
 /** The protocol's limit of a wait in the queue. A job that has an agent does not load the protocol. */

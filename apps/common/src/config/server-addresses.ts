@@ -3,8 +3,8 @@ import { hostname } from 'node:os';
 import type { LicenseServer } from '@lic/core';
 import { licenseServerSchema } from '@lic/core/internal';
 import { isLoopback, withoutScheme } from '@lic/runtime/internal/addresses';
-import { hostIn, isDialable, isPlugInAddress, portIn } from '../../config/address.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { usageError } from '../system/usage-error.ts';
+import { hostIn, isDialable, isPlugInAddress, portIn } from './address.ts';
 
 /** An entry of `servers` in a configuration. */
 export interface AddressedServer {

@@ -1,11 +1,11 @@
 import type { AdminResult } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
-import { jsonError } from '../../output/json-error.ts';
-import { outputFailure, plain, print } from '../../output/print.ts';
-import { askAdmin } from '../../remote/requests.ts';
-import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
-import { usageErrorCodes } from '../../system/usage-error.ts';
+import { jsonError } from '../output/json-error.ts';
+import { outputFailure, plain, print } from '../output/print.ts';
+import { usageErrorCodes } from '../system/usage-error.ts';
+import { askAdmin } from './requests.ts';
+import { type KnownServer, resolveAccess, resolveServers, type ServerListOptions } from './server-list.ts';
 
 /** Options of every administrative command. */
 export type AdminOptions = ServerListOptions & { readonly json?: boolean };

@@ -1,6 +1,6 @@
 import { createVirtualWorld, type VirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import { FakePool } from '../../testing/fake-pool.ts';
+import { FakePool } from '../testing/fake-pool.ts';
 import { Agent, jobsMax, stopWaitMs } from './agent.ts';
 import { idleClientsMax } from './clients.ts';
 import type { Job } from './job.ts';

@@ -1,8 +1,8 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import { LicError, type Runtime } from '@lic/interfaces';
-import type { Purpose } from '../../remote/server-list.ts';
 import { type SeatClient, takeSeats } from '../seats/client-seats.ts';
 import { isHeld, type QueuePlace, type Refusal, type TakeOptions } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 import { Clients } from './clients.ts';
 import { IdleSeats, type JobSeats } from './idle-seats.ts';
 import { Job, type JobConnection } from './job.ts';

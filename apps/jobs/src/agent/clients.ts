@@ -1,4 +1,4 @@
-import type { Purpose } from '../../remote/server-list.ts';
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import type { SeatClient } from '../seats/client-seats.ts';
 
 /** Idle clients are closed if there are more than this. */

@@ -1,5 +1,5 @@
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import type { Runtime, Timer } from '@lic/interfaces';
-import type { Purpose } from '../../remote/server-list.ts';
 import type { HeldSeats } from '../seats/held-seats.ts';
 
 /** Seats of a job, which may be passed on to another job with the same request. */

@@ -1,7 +1,7 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import type { Purpose } from '../../remote/server-list.ts';
 import { grantedLine, type QueuePlace, type Refusal, type SeatEvent, type TakeOptions } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 import type { JobSeats } from './idle-seats.ts';
 import type { AgentReport } from './report.ts';
 import { readRequest } from './requests.ts';

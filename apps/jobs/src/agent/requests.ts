@@ -1,9 +1,9 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import { inWords, releaseSchema, schemaProblems } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol/internal';
 import * as z from 'zod';
-import type { Purpose } from '../../remote/server-list.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 
 const name = z.string().min(1).max(protocolLimits.nameCharsMax);
 const seats = z.int().min(1).max(protocolLimits.countMax);

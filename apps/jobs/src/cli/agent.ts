@@ -1,29 +1,29 @@
 import { rm } from 'node:fs/promises';
 import type { Server } from 'node:net';
 import { join } from 'node:path';
+import { withPriority } from '@lic/common/src/output/journal.ts';
+import { print, printError, printInBackground, printTable, style } from '@lic/common/src/output/print.ts';
+import { clientOfSources } from '@lic/common/src/remote/routed-clients.ts';
+import { seatClientOptions, type VendorOption } from '@lic/common/src/remote/seat-client.ts';
+import type { ConnectOptions } from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { notifyReady } from '@lic/common/src/system/readiness.ts';
+import { makeTemporaryDirectory } from '@lic/common/src/system/temporary-directories.ts';
 import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { Agent, stopWaitMs } from '../../jobs/agent/agent.ts';
-import { listenForJobs } from '../../jobs/agent/listen.ts';
-import type { AgentReport } from '../../jobs/agent/report.ts';
-import { runAsProxy } from '../../jobs/run/proxy-process.ts';
-import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
+import { Agent, stopWaitMs } from '../agent/agent.ts';
+import { listenForJobs } from '../agent/listen.ts';
+import type { AgentReport } from '../agent/report.ts';
+import { runAsProxy } from '../run/proxy-process.ts';
+import { askAgentStatus } from '../seats/agent-seats.ts';
 import {
   agentAddress,
   configuredSocketPath,
   defaultSocketPath,
   socketName,
   whyNoSocket,
-} from '../../jobs/seats/agent-socket-path.ts';
-import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
-import { withPriority } from '../../output/journal.ts';
-import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
-import { clientOfSources } from '../../remote/routed-clients.ts';
-import { seatClientOptions, type VendorOption } from '../../remote/seat-client.ts';
-import type { ConnectOptions } from '../../remote/server-list.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { notifyReady } from '../../system/readiness.ts';
-import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
+} from '../seats/agent-socket-path.ts';
+import { jobRuntime } from '../seats/job-runtime.ts';
 
 /** Options of `lic agent status`. */
 interface AgentStatusOptions {

@@ -1,9 +1,9 @@
 import { isDenialError } from '@lic/client';
+import { denialLines } from '@lic/common/src/output/denial.ts';
+import { outputFailure, plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { denialLines } from '../../output/denial.ts';
-import { outputFailure, plain, print, printError, style } from '../../output/print.ts';
-import { usageErrorCodes } from '../../system/usage-error.ts';
 
 /** Options for the output of a command. */
 interface Output {

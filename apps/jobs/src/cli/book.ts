@@ -1,16 +1,16 @@
+import { type QueueOptions, seatRequestOf } from '@lic/common/src/command-line/seat-options.ts';
+import { plain } from '@lic/common/src/output/print.ts';
+import { type ConnectOptions, clientOptions, type Purpose } from '@lic/common/src/remote/server-list.ts';
 import { id128Schema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { runCodes } from '../../jobs/run/exit-codes.ts';
-import type { ProgramEnd } from '../../jobs/run/program.ts';
-import { type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
-import { rebookingMark } from '../../jobs/run/rebooking.ts';
-import { say, sayInBackground } from '../../jobs/run/say.ts';
-import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
-import { bookingSource, newBookingKey } from '../../jobs/seats/booking-source.ts';
-import { isHeld } from '../../jobs/seats/held-seats.ts';
-import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
-import { plain } from '../../output/print.ts';
-import { type ConnectOptions, clientOptions, type Purpose } from '../../remote/server-list.ts';
+import { runCodes } from '../run/exit-codes.ts';
+import type { ProgramEnd } from '../run/program.ts';
+import { type ProxyProcess, runAsProxy } from '../run/proxy-process.ts';
+import { rebookingMark } from '../run/rebooking.ts';
+import { say, sayInBackground } from '../run/say.ts';
+import { SeatSupervisor } from '../run/seat-supervisor.ts';
+import { bookingSource, newBookingKey } from '../seats/booking-source.ts';
+import { isHeld } from '../seats/held-seats.ts';
 import { queueReporter, sayRefused, seatVariables } from './run.ts';
 
 /** Options of `lic book`. */

@@ -3,28 +3,28 @@ import { hostname } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { type Borrowed, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
-import type { VendorKeys } from '@lic/core';
-import { errorCode, isLicError } from '@lic/interfaces';
-import { plural, pluralForm } from '@lic/interfaces/internal';
-import { protocolLimits } from '@lic/protocol/internal';
-import { runtime } from '@lic/runtime';
-import { ignoreSecret, protectSecret } from '@lic/runtime/internal/files';
-import { durationDoubt, parseDurationMs } from '../../config/duration.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
-import { plain, print, printTable, style } from '../../output/print.ts';
-import { seatClient, type VendorOption } from '../../remote/seat-client.ts';
+import { type SeatOptions, seatsAskedFor } from '@lic/common/src/command-line/seat-options.ts';
+import { durationDoubt, parseDurationMs } from '@lic/common/src/config/duration.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { admin } from '@lic/common/src/remote/admin.ts';
+import { seatClient, type VendorOption } from '@lic/common/src/remote/seat-client.ts';
 import {
   type ConnectOptions,
   forSeats,
   hostedSeatsOf,
   resolveVendorKey,
   type ServerListOptions,
-} from '../../remote/server-list.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { homeDirectory } from '../../system/own-user.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { admin } from '../admin/admin.ts';
+} from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { homeDirectory } from '@lic/common/src/system/own-user.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
+import type { VendorKeys } from '@lic/core';
+import { errorCode, isLicError } from '@lic/interfaces';
+import { plural, pluralForm } from '@lic/interfaces/internal';
+import { protocolLimits } from '@lic/protocol/internal';
+import { runtime } from '@lic/runtime';
+import { ignoreSecret, protectSecret } from '@lic/runtime/internal/files';
 import { attempt, say } from './attempt.ts';
 
 /** Options that locate a borrow file: `--file`, else a file named after the feature in the borrow directory. */

@@ -1,3 +1,7 @@
+import { type QueueOptions, seatRequestOf } from '@lic/common/src/command-line/seat-options.ts';
+import { denialLines, withWaitHint } from '@lic/common/src/output/denial.ts';
+import { plain, print, printError, printInBackground, style } from '@lic/common/src/output/print.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
@@ -9,13 +13,9 @@ import {
   type QueuePlace,
   type Refusal,
   type SeatEvent,
-} from '../../jobs/seats/held-seats.ts';
-import { type QueueOptions, seatRequestOf } from '../../jobs/seats/seat-options.ts';
-import { type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
-import { announcedSwitches, switchingText } from '../../jobs/seats/server-switch.ts';
-import { denialLines, withWaitHint } from '../../output/denial.ts';
-import { plain, print, printError, printInBackground, style } from '../../output/print.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
+} from '../seats/held-seats.ts';
+import { type SeatSourceOptions, seatSource } from '../seats/seat-source.ts';
+import { announcedSwitches, switchingText } from '../seats/server-switch.ts';
 
 /** Options of `lic checkout`. */
 export interface CheckoutCliOptions extends SeatSourceOptions, QueueOptions {

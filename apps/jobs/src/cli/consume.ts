@@ -1,10 +1,10 @@
+import { type SeatOptions, seatsAskedFor } from '@lic/common/src/command-line/seat-options.ts';
+import { plain, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type LocalLicenseOptions, seatClient } from '@lic/common/src/remote/seat-client.ts';
+import type { ConnectOptions } from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
 import { plural } from '@lic/interfaces/internal';
-import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
-import { plain, style } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { type LocalLicenseOptions, seatClient } from '../../remote/seat-client.ts';
-import type { ConnectOptions } from '../../remote/server-list.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
 import { attempt, say } from './attempt.ts';
 
 /** Options of `lic consume`. */

@@ -1,19 +1,19 @@
+import { type QueueOptions, type SeatRequest, seatRequestOf } from '@lic/common/src/command-line/seat-options.ts';
+import { denialLines } from '@lic/common/src/output/denial.ts';
+import { plain } from '@lic/common/src/output/print.ts';
 import { runtime } from '@lic/runtime';
-import { runCodes } from '../../jobs/run/exit-codes.ts';
-import { type Guard, type GuardedJob, startGuard } from '../../jobs/run/guard.ts';
-import { processTable } from '../../jobs/run/process-table.ts';
-import type { ProgramEnd } from '../../jobs/run/program.ts';
-import { type Job, type ProxyProcess, runAsProxy } from '../../jobs/run/proxy-process.ts';
-import { say, sayInBackground } from '../../jobs/run/say.ts';
-import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
-import { stopJob } from '../../jobs/run/stop-job.ts';
-import { stopOnWindows } from '../../jobs/run/stop-program.ts';
-import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../../jobs/seats/held-seats.ts';
-import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
-import { type QueueOptions, type SeatRequest, seatRequestOf } from '../../jobs/seats/seat-options.ts';
-import { type SeatSource, type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
-import { denialLines } from '../../output/denial.ts';
-import { plain } from '../../output/print.ts';
+import { runCodes } from '../run/exit-codes.ts';
+import { type Guard, type GuardedJob, startGuard } from '../run/guard.ts';
+import { processTable } from '../run/process-table.ts';
+import type { ProgramEnd } from '../run/program.ts';
+import { type Job, type ProxyProcess, runAsProxy } from '../run/proxy-process.ts';
+import { say, sayInBackground } from '../run/say.ts';
+import { SeatSupervisor } from '../run/seat-supervisor.ts';
+import { stopJob } from '../run/stop-job.ts';
+import { stopOnWindows } from '../run/stop-program.ts';
+import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../seats/held-seats.ts';
+import { jobRuntime } from '../seats/job-runtime.ts';
+import { type SeatSource, type SeatSourceOptions, seatSource } from '../seats/seat-source.ts';
 
 /** Options of `lic run`. */
 export interface RunOptions extends SeatSourceOptions, QueueOptions {

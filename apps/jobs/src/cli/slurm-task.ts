@@ -1,7 +1,7 @@
+import { plain, print } from '@lic/common/src/output/print.ts';
 import { errorMessage } from '@lic/interfaces';
-import { type MungeOptions, publishedKey } from '../../jobs/slurm/job-comment.ts';
-import { jobVariable } from '../../jobs/slurm/job-variables.ts';
-import { plain, print } from '../../output/print.ts';
+import { type MungeOptions, publishedKey } from '../slurm/job-comment.ts';
+import { jobVariable } from '../slurm/job-variables.ts';
 
 /**
  * `lic slurm task-prolog`: prints the lines by which Slurm sets the key in a task's environment. It has its own module,

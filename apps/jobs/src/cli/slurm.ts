@@ -1,14 +1,14 @@
+import { plain, print, printInBackground } from '@lic/common/src/output/print.ts';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { encryptKey, type MungeOptions, writeComment } from '../../jobs/slurm/job-comment.ts';
-import { answerGraceMs, JobFiles, jobOf, pollMs } from '../../jobs/slurm/job-files.ts';
-import { componentsOf, newRequest } from '../../jobs/slurm/job-request.ts';
-import { jobVariable } from '../../jobs/slurm/job-variables.ts';
-import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
-import { findJob } from '../../jobs/slurm/slurm-jobs.ts';
-import { SlurmLoop } from '../../jobs/slurm/slurm-loop.ts';
-import { plain, print, printInBackground } from '../../output/print.ts';
+import { encryptKey, type MungeOptions, writeComment } from '../slurm/job-comment.ts';
+import { answerGraceMs, JobFiles, jobOf, pollMs } from '../slurm/job-files.ts';
+import { componentsOf, newRequest } from '../slurm/job-request.ts';
+import { jobVariable } from '../slurm/job-variables.ts';
+import { readSlurmConfig } from '../slurm/slurm-config.ts';
+import { findJob } from '../slurm/slurm-jobs.ts';
+import { SlurmLoop } from '../slurm/slurm-loop.ts';
 
 /** Options of the commands of `lic slurm` that run on the controller. */
 export interface SlurmOptions {

@@ -1,9 +1,9 @@
 import { json } from 'node:stream/consumers';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
-import { processTable } from '../../jobs/run/process-table.ts';
-import { stopJob } from '../../jobs/run/stop-job.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { processTable } from '../run/process-table.ts';
+import { stopJob } from '../run/stop-job.ts';
 
 /** After an upgrade, the watchdog of a running `lic run` starts the new `lic`, so this format must stay readable. */
 const processesSchema = z.array(

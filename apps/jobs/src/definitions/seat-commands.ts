@@ -1,6 +1,5 @@
 import { CommanderError, type CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { runCodes } from '../../jobs/run/exit-codes.ts';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 import {
   collect,
   date,
@@ -15,7 +14,8 @@ import {
   withOwnSeatOptions,
   withSeatOptions,
   withServerOptions,
-} from './options.ts';
+} from '@lic/common/src/command-line/options.ts';
+import { runCodes } from '../run/exit-codes.ts';
 
 const withPolicyOptions = optionSet((command) =>
   command
@@ -79,7 +79,7 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
     'check out seats and hold them until interrupted; multiple features are granted together or not at all (exit code 1 if the checkout is denied or a seat is lost)',
   );
   withPurposeOptions(withSeatOptions(withClientOptions(checkout))).action(
-    runs(() => import('../seats/checkout.ts'), 'checkout'),
+    runs(() => import('../cli/checkout.ts'), 'checkout'),
   );
 
   const run = addCommand('run <command...>', "run any program while holding a seat; exits with the program's exit code")
@@ -105,10 +105,10 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
       seconds,
     )
     .option('--verbose', 'also report events that need no action, such as a leader change')
-    .action(runs(() => import('../seats/run.ts'), 'run'));
+    .action(runs(() => import('../cli/run.ts'), 'run'));
   addHiddenCommand('stop-job')
     .argument('[grace]', 'seconds until SIGKILL', seconds)
-    .action(runs(() => import('../seats/stop-job.ts'), 'stopGuardedJob'));
+    .action(runs(() => import('../cli/stop-job.ts'), 'stopGuardedJob'));
 
   const book = addCommand(
     'book <command...>',
@@ -126,9 +126,9 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
       'wait in the queue for up to this many seconds until all requested seats are free',
       waitSeconds,
     )
-    .action(runs(() => import('../seats/book.ts'), 'book'));
+    .action(runs(() => import('../cli/book.ts'), 'book'));
 
-  const loadAgent = () => import('../seats/agent.ts');
+  const loadAgent = () => import('../cli/agent.ts');
   const agent = addCommand(
     'agent [command...]',
     "run an agent that holds seats for the current user's short-lived programs; if a command is given, the agent stops when that command exits",
@@ -156,7 +156,7 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
     .option('--json', 'print single-line JSON')
     .action(runs(loadAgent, 'agentStatus'));
 
-  const loadBorrowing = () => import('../seats/borrow.ts');
+  const loadBorrowing = () => import('../cli/borrow.ts');
   const borrow = addCommand(
     'borrow [feature]',
     'borrow seats for offline use; if no feature is given, list the seats borrowed on this machine',
@@ -192,5 +192,5 @@ export function addSeatCommands({ addCommand, addHiddenCommand, runs }: CommandL
       "the release date of the product, which is checked against the license's supportedUntil date",
       date,
     )
-    .action(runs(() => import('../seats/consume.ts'), 'consume'));
+    .action(runs(() => import('../cli/consume.ts'), 'consume'));
 }

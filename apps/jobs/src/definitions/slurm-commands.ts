@@ -1,5 +1,5 @@
-import type { CommandLine } from './command-line.ts';
-import { optionSet } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { optionSet } from '@lic/common/src/command-line/options.ts';
 
 const withConfig = optionSet((command) =>
   command.option(
@@ -15,7 +15,7 @@ const withMunge = optionSet((command) =>
 
 /** Declares the hooks and the loop for Slurm. */
 export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
-  const load = () => import('../seats/slurm.ts');
+  const load = () => import('../cli/slurm.ts');
   const slurm = addCommand('slurm', 'book seats for Slurm jobs before the jobs start');
   withConfig(slurm.command('loop'))
     .description("hold the seats booked for running jobs, and keep Slurm's license counts up to date")
@@ -25,7 +25,7 @@ export function addSlurmCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(load, 'prolog'));
   withMunge(slurm.command('task-prolog'))
     .description("for TaskProlog: set LIC_BOOKING in the task's environment")
-    .action(runs(() => import('../seats/slurm-task.ts'), 'taskProlog'));
+    .action(runs(() => import('../cli/slurm-task.ts'), 'taskProlog'));
   withConfig(slurm.command('epilog'))
     .description("for EpilogSlurmctld: release the job's seats")
     .action(runs(load, 'epilog'));

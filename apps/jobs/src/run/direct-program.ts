@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { plain } from '../../output/print.ts';
-import { signalCode } from '../../system/interrupted.ts';
-import { isInForeground } from '../../system/terminal.ts';
+import { plain } from '@lic/common/src/output/print.ts';
+import { signalCode } from '@lic/common/src/system/interrupted.ts';
+import { isInForeground } from '@lic/common/src/system/terminal.ts';
 import { changedByDecoding } from './original-bytes.ts';
 import type { Program, ProgramEnd, ProgramRequest } from './program.ts';
 import { say } from './say.ts';

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import type { Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { isWorkingDirectoryGone } from '@lic/runtime/internal/files';
-import { ownCommand } from '../../system/own-command.ts';
-import { quoted } from '../../system/shell-words.ts';
 import { guardName } from './helper-processes.ts';
 import type { JobProcess } from './job-processes.ts';
 import { processTable, procTable } from './process-table.ts';

@@ -1,9 +1,9 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, onTestFinished } from 'vitest';
 import { newBookingKey } from '../seats/booking-source.ts';
 import type { HeldSeats, SeatEvent } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
 import { exitMs, JobControl, returnMsMax } from './job-control.ts';
 import type { ProcessEntry, ProcessTable } from './process-table.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { originalCommandLine } from '../../system/command-line-secrets.ts';
+import { originalCommandLine } from '@lic/common/src/system/command-line-secrets.ts';
 
 // Node decodes its arguments and environment as UTF-8, and replaces every invalid byte. Linux keeps the originals.
 

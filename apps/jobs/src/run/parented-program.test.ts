@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
+import { processFacts } from '@lic/common/src/system/process-facts.ts';
 import { exitCodeOf } from '@lic/support/children';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { processFacts } from '../../system/process-facts.ts';
 import { startThrough } from './parented-program.ts';
 import type { ParentEvents } from './perl-parent.ts';
 import { pairingMs } from './signal-pairs.ts';

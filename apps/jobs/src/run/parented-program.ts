@@ -1,9 +1,9 @@
 import type { EventEmitter } from 'node:events';
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
+import { signalCode } from '@lic/common/src/system/interrupted.ts';
+import { processFacts } from '@lic/common/src/system/process-facts.ts';
 import type { Runtime } from '@lic/interfaces';
-import { signalCode } from '../../system/interrupted.ts';
-import { processFacts } from '../../system/process-facts.ts';
 import { originalArguments, originalEnvironment, ownStrings } from './original-bytes.ts';
 import type { ParentEvents, PerlParent } from './perl-parent.ts';
 import type { ProcessTable } from './process-table.ts';

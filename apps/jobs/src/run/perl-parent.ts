@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { existsSync } from 'node:fs';
 import type { Duplex } from 'node:stream';
+import { processFacts } from '@lic/common/src/system/process-facts.ts';
 import { runtime } from '@lic/runtime';
-import { processFacts } from '../../system/process-facts.ts';
 import { parentName } from './helper-processes.ts';
 import type { Stdio } from './inherited-descriptors.ts';
 

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
+import { processFacts } from '@lic/common/src/system/process-facts.ts';
 import { errorCode } from '@lic/interfaces';
-import { processFacts } from '../../system/process-facts.ts';
 
 /** A process, as the system shows it. */
 export interface ProcessEntry {

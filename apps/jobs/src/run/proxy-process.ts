@@ -1,7 +1,7 @@
+import { signalCode } from '@lic/common/src/system/interrupted.ts';
+import { isInForeground } from '@lic/common/src/system/terminal.ts';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { signalCode } from '../../system/interrupted.ts';
-import { isInForeground } from '../../system/terminal.ts';
 import { runCodes } from './exit-codes.ts';
 import { isHelperProcess } from './helper-processes.ts';
 import { inheritedDescriptors, stdioWith } from './inherited-descriptors.ts';

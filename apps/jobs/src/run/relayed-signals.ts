@@ -1,5 +1,5 @@
 import { constants } from 'node:os';
-import { stopSignals } from '../../system/interrupted.ts';
+import { stopSignals } from '@lic/common/src/system/interrupted.ts';
 
 /** Signals that also end the wait for a seat. */
 export const terminatingSignals: readonly NodeJS.Signals[] = [

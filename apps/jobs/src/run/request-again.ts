@@ -1,7 +1,7 @@
+import { type SeatRequest, waitMsMax } from '@lic/common/src/command-line/seat-options.ts';
 import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { type GrantFacts, type HeldSeats, isHeld, type Refusal } from '../seats/held-seats.ts';
-import { type SeatRequest, waitMsMax } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
 import { untilRebooked } from './rebooking.ts';
 

@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs';
-import { backgroundOutput } from '../../output/background-output.ts';
-import type { LineBuffer } from '../../output/line-buffer.ts';
+import { backgroundOutput } from '@lic/common/src/output/background-output.ts';
+import type { LineBuffer } from '@lic/common/src/output/line-buffer.ts';
 
 let isInBackground = false;
 let output: LineBuffer | undefined;

@@ -1,9 +1,9 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import { FakePool } from '../../testing/fake-pool.ts';
 import { takeSeats } from '../seats/client-seats.ts';
 import { type HeldSeats, isHeld } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
+import { FakePool } from '../testing/fake-pool.ts';
 import { SeatSupervisor } from './seat-supervisor.ts';
 
 /** A supervised program, with a fake pool of this many seats. */

@@ -1,6 +1,6 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
 import type { Runtime, Timer } from '@lic/interfaces';
 import { type GrantFacts, type HeldSeats, isHeld, type SeatEvent } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
 import { switchingText } from '../seats/server-switch.ts';
 import type { JobControl, SuspendableSeats } from './job-control.ts';

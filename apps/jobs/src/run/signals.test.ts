@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
+import { setSignalListenersAside } from '@lic/common/src/testing/own-signals.ts';
 import { runtime } from '@lic/runtime';
 import { createVirtualWorld } from '@lic/testkit';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { setSignalListenersAside } from '../../testing/own-signals.ts';
 import type { ProgramEnd } from './program.ts';
 import { SignalRelay } from './signals.ts';
 

@@ -1,9 +1,9 @@
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { isUnderNohup } from '@lic/common/src/system/nohup.ts';
+import { isInForeground } from '@lic/common/src/system/terminal.ts';
 import type { Runtime } from '@lic/interfaces';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { isUnderNohup } from '../../system/nohup.ts';
-import { isInForeground } from '../../system/terminal.ts';
 import type { JobControl } from './job-control.ts';
 import type { Program } from './program.ts';
 import { relayedSignals, terminatingSignals } from './relayed-signals.ts';

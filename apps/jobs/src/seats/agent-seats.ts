@@ -1,13 +1,13 @@
 import { connect, type Socket } from 'node:net';
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import type { Purpose } from '@lic/common/src/remote/server-list.ts';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import type { Purpose } from '../../remote/server-list.ts';
 import { readLines } from './agent-lines.ts';
 import { whyNoSocket } from './agent-socket-path.ts';
 import type { GrantFacts, HeldSeats, QueuePlace, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
 import { SeatEvents } from './seat-events.ts';
-import type { SeatRequest } from './seat-options.ts';
 
 /**
  * The operating system refuses some connections if too many jobs connect at once. They are retried at this interval, up

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { userName } from '../../system/own-user.ts';
-import { isWritableDirectory, memoryRoots, temporaryRoots } from '../../system/temporary-directories.ts';
+import { userName } from '@lic/common/src/system/own-user.ts';
+import { isWritableDirectory, memoryRoots, temporaryRoots } from '@lic/common/src/system/temporary-directories.ts';
 
 const pipePrefix = '\\\\.\\pipe\\';
 

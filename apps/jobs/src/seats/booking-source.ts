@@ -1,6 +1,6 @@
 import type { ClientOptions } from '@lic/client';
+import { clientOfServers, type Routed } from '@lic/common/src/remote/routed-clients.ts';
 import { runtime } from '@lic/runtime';
-import { clientOfServers, type Routed } from '../../remote/routed-clients.ts';
 import { heldOrRefused, requestsOf } from './client-seats.ts';
 import { jobRuntime } from './job-runtime.ts';
 import type { SeatSource } from './seat-source.ts';

@@ -8,11 +8,11 @@ import {
   type Listenable,
 } from '@lic/client';
 import { deferAcknowledgement } from '@lic/client/internal';
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import { isLicError } from '@lic/interfaces';
-import { usageErrorCodes } from '../../system/usage-error.ts';
 import type { GrantFacts, HeldSeats, Refusal, SeatEvent, TakeOptions } from './held-seats.ts';
 import { SeatEvents } from './seat-events.ts';
-import type { SeatRequest } from './seat-options.ts';
 
 /** The part of a grant that is used here. */
 export interface SeatGrant

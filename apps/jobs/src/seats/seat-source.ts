@@ -1,12 +1,12 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import type { LocalLicenseOptions } from '@lic/common/src/remote/seat-client.ts';
+import type { ConnectOptions, Purpose } from '@lic/common/src/remote/server-list.ts';
 import { errorMessage, isLicError, type Runtime } from '@lic/interfaces';
 import { environmentProject } from '@lic/interfaces/internal';
-import type { LocalLicenseOptions } from '../../remote/seat-client.ts';
-import type { ConnectOptions, Purpose } from '../../remote/server-list.ts';
 import { takeFromAgent } from './agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from './agent-socket-path.ts';
 import type { SeatClient } from './client-seats.ts';
 import type { HeldSeats, Refusal, TakeOptions } from './held-seats.ts';
-import type { SeatRequest } from './seat-options.ts';
 
 /** Options of commands that take seats from an agent or the servers. */
 export interface SeatSourceOptions extends ConnectOptions, Purpose, LocalLicenseOptions {
@@ -54,5 +54,5 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
 }
 
 async function createSeatClient(options: SeatSourceOptions, runtime: Runtime | undefined): Promise<SeatClient> {
-  return (await import('../../remote/seat-client.ts')).seatClient(options, runtime);
+  return (await import('@lic/common/src/remote/seat-client.ts')).seatClient(options, runtime);
 }

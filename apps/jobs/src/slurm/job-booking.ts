@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import type { ClientOptions } from '@lic/client';
+import type { Routed } from '@lic/common/src/remote/routed-clients.ts';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import type { Routed } from '../../remote/routed-clients.ts';
 import { SeatSupervisor } from '../run/seat-supervisor.ts';
 import { bookingSource } from '../seats/booking-source.ts';
 import { isHeld, type Refusal } from '../seats/held-seats.ts';

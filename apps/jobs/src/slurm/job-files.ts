@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
 import { parseBySchema } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
 import { id128Schema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { appendRules, replaceFileWith, selfRule } from '@lic/runtime/internal/files';
 import * as z from 'zod';
-import { makeDirectory } from '../../files/make-directory.ts';
 import type { JobVariables } from './job-variables.ts';
 
 const requestSchema = z.object({

@@ -1,4 +1,4 @@
-import { usageError } from '../../system/usage-error.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 
 /** The environment that Slurm gives to a prolog. */
 export type JobVariables = Readonly<Record<string, string | undefined>>;

@@ -1,6 +1,6 @@
+import { readHoldComment } from '@lic/common/src/output/stored-wording.ts';
 import { runtime } from '@lic/runtime';
 import { SerialQueue, sleep } from '@lic/runtime/internal/async';
-import { readHoldComment } from '../../output/stored-wording.ts';
 import type { Refusal } from '../seats/held-seats.ts';
 import { type AvailableSeats, availableSeats } from './available-seats.ts';
 import { ownComment, writeComment } from './job-comment.ts';

@@ -1,12 +1,12 @@
 import { dirname, resolve } from 'node:path';
+import { addressExpected, isDialable } from '@lic/common/src/config/address.ts';
+import { parseConfig } from '@lic/common/src/config/config-issues.ts';
+import { durationSchema } from '@lic/common/src/config/duration.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
 import { releaseSchema } from '@lic/core/internal';
 import { protocolLimits } from '@lic/protocol/internal';
 import * as z from 'zod';
-import { addressExpected, isDialable } from '../../config/address.ts';
-import { parseConfig } from '../../config/config-issues.ts';
-import { durationSchema } from '../../config/duration.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
 
 const name = z.string().min(1).max(protocolLimits.nameCharsMax);
 const keyExpected = "expected the vendor's public key, or its file";

@@ -1,9 +1,9 @@
 import type { ClientOptions } from '@lic/client';
+import type { Routed } from '@lic/common/src/remote/routed-clients.ts';
+import { clientOptions, forSeats, listServers, resolveAccess } from '@lic/common/src/remote/server-list.ts';
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import type { Routed } from '../../remote/routed-clients.ts';
-import { clientOptions, forSeats, listServers, resolveAccess } from '../../remote/server-list.ts';
 import { JobBooking } from './job-booking.ts';
 import { type JobAnswer, JobFiles, type JobRequest, jobOf, pollMs } from './job-files.ts';
 import { componentsOf, newRequest } from './job-request.ts';

@@ -1,11 +1,11 @@
 import type { ServerConnection } from '@lic/client';
+import { connect, describeFailure, isTokenRefused, unwrapped } from '@lic/common/src/remote/requests.ts';
+import type { Access, KnownServer } from '@lic/common/src/remote/server-list.ts';
 import { parseBySchema } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { queryLimits, withAllPools } from '@lic/protocol/internal';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { connect, describeFailure, isTokenRefused, unwrapped } from '../../remote/requests.ts';
-import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { type AvailableSeats, availableSeats, type Source, sourcesOf } from './available-seats.ts';
 import type { JobRequest } from './job-files.ts';
 import type { SlurmLicense } from './slurm-licenses.ts';

@@ -1,5 +1,5 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
 import { type HeldSeats, isHeld, type QueuePlace, type Refusal, type TakeOptions } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
 import type { SeatSource } from '../seats/seat-source.ts';
 
 /**

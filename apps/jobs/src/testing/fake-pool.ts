@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { DenialError, type GrantEvents } from '@lic/client';
-import type { SeatClient, SeatGrant } from '../jobs/seats/client-seats.ts';
+import type { SeatClient, SeatGrant } from '../seats/client-seats.ts';
 
 interface Waiting {
   readonly feature: string;

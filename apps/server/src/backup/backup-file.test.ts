@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { failAt } from '@lic/common/src/testing/failing-files.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { failAt } from '../../testing/failing-files.ts';
 import { backupSurplusLimits, headLine, ledgerLine, usageLinesIn, writeBackup } from './backup-file.ts';
 
 async function* pages() {

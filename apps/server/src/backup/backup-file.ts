@@ -3,6 +3,8 @@ import { stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
+import { failureCause } from '@lic/common/src/files/failure-cause.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { UsageLines } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
@@ -11,8 +13,6 @@ import { type BackupHead, backupHeadSchema } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { protectSecret, replaceFileWith } from '@lic/runtime/internal/files';
 import * as z from 'zod';
-import { failureCause } from '../../files/failure-cause.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 // A backup is a gzip file of JSON lines: a header, the ledger's snapshot in chunks, and the lines of the usage record.
 // The gzip checksum covers all of it.

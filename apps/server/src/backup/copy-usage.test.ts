@@ -3,7 +3,7 @@ import { LicError } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { copyUsage, type DamagedCopy, goneRecordsLine, type UsageCopy } from './copy-usage.ts';
 
-const example = new URL('../../../../../examples/usage-record/', import.meta.url);
+const example = new URL('../../../../examples/usage-record/', import.meta.url);
 const names = (await readdir(example)).filter((name) => name.endsWith('.jsonl')).sort();
 const [firstDay = [], secondDay = []] = await Promise.all(
   names.map(async (name) => (await readFile(new URL(name, example), 'utf8')).trimEnd().split('\n')),

@@ -1,8 +1,8 @@
+import type { EtcdConfig } from '@lic/common/src/config/consensus-config.ts';
 import { checkNamespaceEmpty, type LogReader, type LogSeed, peekLog, seedLog } from '@lic/consensus-etcd/internal';
 import { errorMessage, isLicError, LicError, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import type { EtcdConfig } from '../../config/consensus-config.ts';
-import { etcdOptions } from '../../daemon/log-options.ts';
+import { etcdOptions } from '../daemon/log-options.ts';
 
 /** Each request to etcd has its own time limit. */
 const context = { runtime, logger: silentLogger, signal: new AbortController().signal };

@@ -1,8 +1,8 @@
 import type { ServerConnection } from '@lic/client';
+import { unwrapped } from '@lic/common/src/remote/requests.ts';
 import { ledgerVersions, parseBySchema } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { backupHeadSchema, verbResults } from '@lic/protocol/internal/api';
-import { unwrapped } from '../../remote/requests.ts';
 import { headLine, ledgerLine } from './backup-file.ts';
 
 type Ask = (request: AdminRequest) => Promise<Readonly<Record<string, unknown>>>;

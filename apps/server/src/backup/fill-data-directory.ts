@@ -1,11 +1,11 @@
+import { isEtcd } from '@lic/common/src/config/consensus-config.ts';
+import { logDirectory, usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import { fileLogStore, nodeFileSystem } from '@lic/consensus';
 import { encodeConfiguration } from '@lic/consensus/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { type Restored, restoreDataFolder, restoreSharedLog } from '@lic/server-app/internal';
-import { isEtcd } from '../../config/consensus-config.ts';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
 import { usageLinesIn } from './backup-file.ts';
 import { seedEtcd } from './etcd-log.ts';
 import type { RestorePlan } from './plan-restore.ts';

@@ -1,3 +1,9 @@
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { hasSharedLog, isEtcd } from '@lic/common/src/config/consensus-config.ts';
+import { wantedSettingsOf } from '@lic/common/src/config/ledger-settings.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { probeWelcome, stalledText } from '@lic/common/src/remote/probe.ts';
 import {
   checkServerIdentity,
   joinLicenses,
@@ -7,13 +13,7 @@ import {
 } from '@lic/core';
 import { needsSharedLog } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
-import { configuredServers } from '../../config/configured-servers.ts';
-import { hasSharedLog, isEtcd } from '../../config/consensus-config.ts';
-import { wantedSettingsOf } from '../../config/ledger-settings.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { licenseFiles } from '../../daemon/license-file.ts';
-import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
-import { probeWelcome, stalledText } from '../../remote/probe.ts';
+import { licenseFiles } from '../daemon/license-file.ts';
 import { checkEtcdEmpty } from './etcd-log.ts';
 import type { Backup } from './read-backup.ts';
 import { wrongUserAdvice } from './wrong-user.ts';

@@ -1,9 +1,9 @@
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { checkUsage, type Ledger, type UsageBreak, type UsageVerdict } from '@lic/core';
 import type { OpeningViews } from '@lic/core/internal';
 import { createLedger } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import { markOf } from '@lic/server-app/internal';
-import { plain, print, printError } from '../../output/print.ts';
 import { type FileHead, invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';
 import { goneRecordsLine } from './copy-usage.ts';
 

@@ -1,7 +1,7 @@
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import type { VerifiedLicenses } from '@lic/core';
 import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
 import { restoredLedgerVersion } from '@lic/server-app/internal';
-import type { ServerConfig } from '../../config/server-config.ts';
 import type { Backup } from './read-backup.ts';
 
 /** How far the servers can be rolled back after a restore. */

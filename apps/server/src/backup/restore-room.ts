@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
+import { firstStartMiB, logDirectory, usageDirectory } from '@lic/common/src/config/data-paths.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { type FileSystem, LicError } from '@lic/interfaces';
-import { firstStartMiB, logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { Backup } from './read-backup.ts';
 
 const mebibyte = 2 ** 20;

@@ -1,9 +1,9 @@
 import type { ServerConnection } from '@lic/client';
+import { connect, unwrapped } from '@lic/common/src/remote/requests.ts';
+import type { Access, KnownServer } from '@lic/common/src/remote/server-list.ts';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { connect, unwrapped } from '../../remote/requests.ts';
-import type { Access, KnownServer } from '../../remote/server-list.ts';
-import { readCommittedPage } from '../../remote/usage-pages.ts';
 import type { UsageCopy } from './copy-usage.ts';
+import { readCommittedPage } from './usage-pages.ts';
 
 /** The usage record of a running server. It connects when it is first read. */
 export class ServerCopy implements UsageCopy {

@@ -1,3 +1,6 @@
+import { isEtcd } from '@lic/common/src/config/consensus-config.ts';
+import { logDirectory, usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import { fileLogStore, nodeFileSystem } from '@lic/consensus';
 import type { LogReader } from '@lic/consensus-etcd/internal';
 import { type AddedLine, joinLicenses, type Ledger } from '@lic/core';
@@ -5,9 +8,6 @@ import { createLedger } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { UsageDirectory } from '@lic/server-app/internal';
-import { isEtcd } from '../../config/consensus-config.ts';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
 import { type FileHead, headLine, ledgerLine, writeBackup } from './backup-file.ts';
 import { copyUsage, type UsageCopy } from './copy-usage.ts';
 import { readEtcdLog } from './etcd-log.ts';

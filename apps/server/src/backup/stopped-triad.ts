@@ -1,13 +1,14 @@
 // A stopped server can't tell whether its log has every acknowledged change. So one file visits all servers, and keeps
 // the log that would win an election among them. That log contains every committed entry.
+
+import { hasSharedLog, isEtcd } from '@lic/common/src/config/consensus-config.ts';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { readIdentity } from '@lic/common/src/keys/key-files.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkServerIdentity } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { hasSharedLog, isEtcd } from '../../config/consensus-config.ts';
-import { logDirectory } from '../../config/data-paths.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { lockDataDirectory } from '../../daemon/data-lock.ts';
-import { readIdentity } from '../../keys/key-files.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { lockDataDirectory } from '../daemon/data-lock.ts';
 import {
   backupHeadIn,
   type FileHead,

@@ -1,7 +1,7 @@
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { peekOwner } from '@lic/consensus/internal';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
-import { logDirectory } from '../../config/data-paths.ts';
 
 /** The triad instance that a data directory belongs to. */
 export interface StoredInstance {

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { connect, tokenMissing } from '@lic/common/src/remote/requests.ts';
+import type { Access, KnownServer } from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
-import { replaceFile } from '../../files/replace-file.ts';
-import { connect, tokenMissing } from '../../remote/requests.ts';
-import type { Access, KnownServer } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
 import { writeBackup } from './backup-file.ts';
 import { copyUsage, type DamagedCopy } from './copy-usage.ts';
 import { type BackupForm, fetchBackup } from './fetch-backup.ts';

@@ -1,4 +1,8 @@
 import type { ServerConnection } from '@lic/client';
+import { printError } from '@lic/common/src/output/print.ts';
+import { connect, tokenMissing, unwrapped } from '@lic/common/src/remote/requests.ts';
+import type { Access, KnownServer } from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
 import { splitLicenses, type UsageLines } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -7,10 +11,6 @@ import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import { markOf } from '@lic/server-app/internal';
-import { printError } from '../output/print.ts';
-import { connect, tokenMissing, unwrapped } from './requests.ts';
-import type { Access, KnownServer } from './server-list.ts';
-import { isServerTooOld } from './server-release.ts';
 
 /** A server writes a usage record shortly after the ledger has applied it, so a page is polled for this many times. */
 const attemptsMax = 100;

@@ -1,6 +1,6 @@
 import { stat } from 'node:fs/promises';
-import { nearestExisting } from '../../files/nearest-existing.ts';
-import { services } from '../../system/services/this-system.ts';
+import { nearestExisting } from '@lic/common/src/files/nearest-existing.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 
 /** Says how to run `command` if this is root in another user's directory, since the server could not read root's files. */
 export async function wrongUserAdvice(data: string, command: string): Promise<string | undefined> {

@@ -1,9 +1,9 @@
 import { lookup } from 'node:dns/promises';
 import { isIP, isIPv6 } from 'node:net';
+import { hostIn } from '@lic/common/src/config/address.ts';
+import { listenAddress } from '@lic/common/src/config/server-addresses.ts';
+import { ownAddresses } from '@lic/common/src/system/own-addresses.ts';
 import { isLoopback } from '@lic/runtime/internal/addresses';
-import { hostIn } from '../../config/address.ts';
-import { ownAddresses } from '../../system/own-addresses.ts';
-import { listenAddress } from './server-addresses.ts';
 
 /** The IP addresses of a host, except link-local ones. Empty if the name does not resolve. */
 export async function addressesOfHost(host: string): Promise<readonly string[]> {

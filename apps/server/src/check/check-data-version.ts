@@ -1,3 +1,7 @@
+import type { EtcdConfig } from '@lic/common/src/config/consensus-config.ts';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { peekLog as peekLocalLog } from '@lic/consensus/internal';
 import type { LogReader } from '@lic/consensus-etcd/internal';
@@ -5,10 +9,6 @@ import type { Ledger } from '@lic/core';
 import { createLedger, ledgerVersions } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
-import type { EtcdConfig } from '../../config/consensus-config.ts';
-import { logDirectory } from '../../config/data-paths.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { productVersion } from '../../system/product-version.ts';
 import { readEtcdLog } from '../backup/etcd-log.ts';
 import { type Finding, failed, warning } from './finding.ts';
 

@@ -1,9 +1,9 @@
 import fileSystem, { mkdir, writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { parseServerConfig } from '../../config/server-config.ts';
 import { checkData } from './check-data.ts';
 
 /** Permission bits would not do, since root may access every file. */

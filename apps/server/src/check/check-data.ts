@@ -1,16 +1,16 @@
 import type { Stats } from 'node:fs';
 import { access, constants, lstat, readdir, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { adminTokenPath } from '@lic/common/src/config/admin-token.ts';
+import { hasSharedLog } from '@lic/common/src/config/consensus-config.ts';
+import { firstStartMiB, logDirectory, usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { isInReadOnlyMount } from '@lic/common/src/files/read-only-mount.ts';
+import { needsRestricting } from '@lic/common/src/files/restrict-to-owner.ts';
+import { certificatePath } from '@lic/common/src/keys/certificate.ts';
 import { readUsageFileName } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
-import { adminTokenPath } from '../../config/admin-token.ts';
-import { hasSharedLog } from '../../config/consensus-config.ts';
-import { firstStartMiB, logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { usesOwnCertificate } from '../../daemon/live-settings.ts';
-import { isInReadOnlyMount } from '../../files/read-only-mount.ts';
-import { needsRestricting } from '../../files/restrict-to-owner.ts';
-import { certificatePath } from '../../keys/certificate.ts';
+import { usesOwnCertificate } from '../daemon/live-settings.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 
 const { R_OK, W_OK, X_OK, S_IWOTH } = constants;

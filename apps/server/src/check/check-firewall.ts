@@ -1,7 +1,7 @@
+import { hasHostAndPort, hostIn, isDialable, portIn } from '@lic/common/src/config/address.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 import { isLoopback } from '@lic/runtime/internal/addresses';
-import { hasHostAndPort, hostIn, isDialable, portIn } from '../../config/address.ts';
-import { asInvoker } from '../../system/as-owner.ts';
-import { services } from '../../system/services/this-system.ts';
 import { type Finding, warning } from './finding.ts';
 
 /**

@@ -1,20 +1,20 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
+import { hasHostAndPort, hasTransport, hostIn, isPlugInAddress, portIn } from '@lic/common/src/config/address.ts';
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { listenAddress, localAddress } from '@lic/common/src/config/server-addresses.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { acceptsConnections } from '@lic/common/src/remote/probe.ts';
+import { connect } from '@lic/common/src/remote/requests.ts';
+import { transportsWith } from '@lic/common/src/remote/server-list.ts';
+import { plugIns } from '@lic/common/src/system/plug-ins.ts';
 import type { License } from '@lic/core';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { isLoopback, schemeOf } from '@lic/runtime/internal/addresses';
-import { hasHostAndPort, hasTransport, hostIn, isPlugInAddress, portIn } from '../../config/address.ts';
-import { configuredServers } from '../../config/configured-servers.ts';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { acceptsConnections } from '../../remote/probe.ts';
-import { connect } from '../../remote/requests.ts';
-import { transportsWith } from '../../remote/server-list.ts';
-import { plugIns } from '../../system/plug-ins.ts';
 import { missedFamilies } from './address-families.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
-import { listenAddress, localAddress } from './server-addresses.ts';
 
 const resolverFailed = "the DNS resolver failed. Check this machine's name servers.";
 

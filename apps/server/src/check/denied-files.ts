@@ -1,6 +1,6 @@
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { errorCode } from '@lic/interfaces';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { quoted } from '../../system/shell-words.ts';
 import { checkData } from './check-data.ts';
 import { failed } from './finding.ts';
 

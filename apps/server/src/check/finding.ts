@@ -1,5 +1,5 @@
+import { plain, print, style } from '@lic/common/src/output/print.ts';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
-import { plain, print, style } from '../../output/print.ts';
 
 /** The result of one check. With an `error` the server would not start, or would not be reached. */
 export interface Finding {

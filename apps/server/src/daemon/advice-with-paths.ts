@@ -1,6 +1,6 @@
+import { siteCommand } from '@lic/common/src/system/services/standard-place.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import type { Notice } from '@lic/protocol';
-import { siteCommand } from '../system/services/standard-place.ts';
-import { quoted } from '../system/shell-words.ts';
 import { asksForLicense } from './license-request.ts';
 import type { PullMode } from './pull-loop.ts';
 

@@ -1,8 +1,8 @@
 import type { X509Certificate } from 'node:crypto';
+import { isEtcd } from '@lic/common/src/config/consensus-config.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { readPem } from '@lic/common/src/files/read-file.ts';
 import { certificatesIn } from '@lic/runtime/internal/pem';
-import { isEtcd } from '../config/consensus-config.ts';
-import type { ServerConfig } from '../config/server-config.ts';
-import { readPem } from '../files/read-file.ts';
 
 /** The certificates in the files of one kind of connection. */
 export interface CertificateFiles {

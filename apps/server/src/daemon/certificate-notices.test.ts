@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { issue as issueCertificate, type TestCertificate } from '@lic/common/src/testing/test-certificates.ts';
 import { noticeLine } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import type { ServerConfig } from '../config/server-config.ts';
-import { issue as issueCertificate, type TestCertificate } from '../testing/test-certificates.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { certificateProblems } from './certificate-notices.ts';
 

@@ -1,10 +1,10 @@
 import { X509Certificate } from 'node:crypto';
+import { issue } from '@lic/common/src/testing/test-certificates.ts';
 import { silentLogger } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
 import { RenewableTls } from '@lic/sockets/node';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
-import { issue } from '../testing/test-certificates.ts';
 import { CertificateWatch } from './certificate-watch.ts';
 
 it('warns daily from 30 days before the expiry, until a new certificate is read', { tags: 'slow' }, async () => {

@@ -1,8 +1,8 @@
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
-import { asInvoker } from '../system/as-owner.ts';
 import { chainDates } from './certificate-notices.ts';
 
 interface WatchOptions {

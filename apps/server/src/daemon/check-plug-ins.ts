@@ -1,9 +1,9 @@
+import { builtInSchemes } from '@lic/common/src/config/address.ts';
+import type { CheckedPlugIns } from '@lic/common/src/system/plug-ins.ts';
 import { LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { schemeOf } from '@lic/runtime/internal/addresses';
-import type { PlugIns } from '../daemon/plug-ins.ts';
-import type { CheckedPlugIns } from '../system/plug-ins.ts';
-import { builtInSchemes } from './address.ts';
+import type { PlugIns } from './plug-ins.ts';
 
 const builtInKinds = ['raft', 'etcd'];
 

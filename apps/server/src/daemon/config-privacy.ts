@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { restrictConfig, writePublicCopy } from '@lic/common/src/config/private-config.ts';
+import { publicCopyState } from '@lic/common/src/config/public-copy.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
-import { restrictConfig, writePublicCopy } from '../config/private-config.ts';
-import { publicCopyState } from '../config/public-copy.ts';
-import type { ServerConfig } from '../config/server-config.ts';
-import { fileKinds } from '../files/file-kinds.ts';
-import { readText } from '../files/read-file.ts';
-import { quoted } from '../system/shell-words.ts';
 
 const othersRead = 0o004;
 const othersEnter = 0o001;

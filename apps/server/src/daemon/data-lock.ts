@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { lockFileName } from '@lic/consensus/internal';
 import { LicError } from '@lic/interfaces';
-import { makeDirectory } from '../files/make-directory.ts';
 import { unlockedServerIn } from './unlocked-server.ts';
 
 /**

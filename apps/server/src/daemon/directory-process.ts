@@ -2,11 +2,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { childFailure } from '@lic/common/src/system/child-failure.ts';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
 import type { LdapOptions } from '@lic/directory-ldap';
 import { type Directory, type DirectoryMember, type GroupReading, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { childFailure } from '../system/child-failure.ts';
-import { ownCommand } from '../system/own-command.ts';
 
 /** How long one reading may take, ms. Then its process is killed. */
 const readingMsMax = 600_000;

@@ -2,7 +2,7 @@
 // (guarantee M1 Forming). So it leaves a note in the data directory, which counts for one start and only briefly.
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { makeDirectory } from '../files/make-directory.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
 
 /** How long a service may take to start. */
 export const startMsMax = 60_000;

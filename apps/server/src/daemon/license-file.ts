@@ -1,13 +1,13 @@
 import { access, constants, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readLicenseText } from '@lic/common/src/files/read-file.ts';
+import { isInReadOnlyMount } from '@lic/common/src/files/read-only-mount.ts';
+import { readOwnFile } from '@lic/common/src/files/read-own-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
 import { joinLicenses, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
-import { fileKinds } from '../files/file-kinds.ts';
-import { readLicenseText } from '../files/read-file.ts';
-import { isInReadOnlyMount } from '../files/read-only-mount.ts';
-import { readOwnFile } from '../files/read-own-file.ts';
-import { replaceFile } from '../files/replace-file.ts';
 import { replaceLicenseFile } from './replaced-licenses.ts';
 
 /**

@@ -1,9 +1,9 @@
+import { hostIn } from '@lic/common/src/config/address.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { noticeLine } from '@lic/protocol/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
-import { hostIn } from '../config/address.ts';
-import type { ServerConfig } from '../config/server-config.ts';
 import { certificateProblems } from './certificate-notices.ts';
 import type { LiveSettings } from './live-settings.ts';
 

@@ -1,4 +1,12 @@
 import { hostname } from 'node:os';
+import { hasHostAndPort, hostIn } from '@lic/common/src/config/address.ts';
+import { loadOrMakeAdminToken, randomToken, whyTokenIsRefused } from '@lic/common/src/config/admin-token.ts';
+import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
+import { wantedSettingsOf } from '@lic/common/src/config/ledger-settings.ts';
+import { readTlsFiles } from '@lic/common/src/config/read-credentials.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { loadOrMakeCertificate } from '@lic/common/src/keys/certificate.ts';
+import { plugIns } from '@lic/common/src/system/plug-ins.ts';
 import type { LedgerSettings } from '@lic/core';
 import { parseAddressRanges } from '@lic/core/internal';
 import type { TransportFactory } from '@lic/interfaces';
@@ -6,14 +14,6 @@ import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
-import { hasHostAndPort, hostIn } from '../config/address.ts';
-import { loadOrMakeAdminToken, randomToken, whyTokenIsRefused } from '../config/admin-token.ts';
-import { asConfigError } from '../config/as-config-error.ts';
-import { wantedSettingsOf } from '../config/ledger-settings.ts';
-import { readTlsFiles } from '../config/read-credentials.ts';
-import type { ServerConfig } from '../config/server-config.ts';
-import { loadOrMakeCertificate } from '../keys/certificate.ts';
-import { plugIns } from '../system/plug-ins.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { readDirectory } from './read-directory.ts';

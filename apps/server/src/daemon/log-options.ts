@@ -1,17 +1,17 @@
+import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
+import type { EtcdConfig } from '@lic/common/src/config/consensus-config.ts';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
+import { readTlsFiles } from '@lic/common/src/config/read-credentials.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { plugIns } from '@lic/common/src/system/plug-ins.ts';
+import { unusableConfig } from '@lic/common/src/system/usage-error.ts';
 import { fileLogStore, raft } from '@lic/consensus';
 import { type EtcdOptions, etcd } from '@lic/consensus-etcd';
 import { errorMessage, LicError, type SharedConsensus } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { DiskServerOptions, SharedServerOptions } from '@lic/server-app';
-import { asConfigError } from '../config/as-config-error.ts';
-import type { EtcdConfig } from '../config/consensus-config.ts';
-import { logDirectory } from '../config/data-paths.ts';
-import { readTlsFiles } from '../config/read-credentials.ts';
-import type { ServerConfig } from '../config/server-config.ts';
-import { fileKinds } from '../files/file-kinds.ts';
-import { readText } from '../files/read-file.ts';
-import { plugIns } from '../system/plug-ins.ts';
-import { unusableConfig } from '../system/usage-error.ts';
 import type { EngineFactory } from './plug-ins.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;

@@ -1,8 +1,8 @@
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
 import type { LicenseServer } from '@lic/core';
 import { endpointOf } from '@lic/core/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerAddresses } from '@lic/server-app';
-import { hostIn, portIn } from '../config/address.ts';
 
 type Server = Pick<LicenseServer, 'name' | 'key' | 'address'>;
 

@@ -1,14 +1,14 @@
 import { execFile } from 'node:child_process';
+import { pullFailuresPath } from '@lic/common/src/config/data-paths.ts';
+import { readOwnFile } from '@lic/common/src/files/read-own-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { childFailure } from '@lic/common/src/system/child-failure.ts';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
 import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { pullFailuresPath } from '../../config/data-paths.ts';
-import type { Puller } from '../../daemon/pull-loop.ts';
-import type { SavedOutcome } from '../../daemon/pulled-license.ts';
-import { readOwnFile } from '../../files/read-own-file.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { childFailure } from '../../system/child-failure.ts';
-import { ownCommand } from '../../system/own-command.ts';
-import { readRecord } from './local-site.ts';
+import { readRecord } from '../site/local-site.ts';
+import type { Puller } from './pull-loop.ts';
+import type { SavedOutcome } from './pulled-license.ts';
 
 /** How long one pull may take, ms. Then its process is killed. */
 const pullMsMax = 120_000;

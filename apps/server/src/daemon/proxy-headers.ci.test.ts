@@ -3,6 +3,8 @@ import { connect, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { connect as connectTls } from 'node:tls';
+import { portIn } from '@lic/common/src/config/address.ts';
+import { type Certificate, makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { type CloseReason, type Connection, type HttpHandler, silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { runtime } from '@lic/runtime';
@@ -12,8 +14,6 @@ import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { portIn } from '../config/address.ts';
-import { type Certificate, makeCertificate } from '../keys/certificate.ts';
 
 // The tests themselves are fake proxies here. labs/e2e/src/operations has real ones.
 

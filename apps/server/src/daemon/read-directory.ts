@@ -1,6 +1,6 @@
+import type { DirectoryConfig } from '@lic/common/src/config/directory-config.ts';
+import { readAuthorities, readSecret } from '@lic/common/src/config/read-credentials.ts';
 import type { DirectoryOptions } from '@lic/server-app';
-import type { DirectoryConfig } from '../config/directory-config.ts';
-import { readAuthorities, readSecret } from '../config/read-credentials.ts';
 import { type LdapSettings, processDirectory } from './directory-process.ts';
 
 /** Creates the directory of a configuration, and reads its files. It connects to nothing. Throws `CONFIG_INVALID`. */

@@ -1,8 +1,8 @@
+import { readSecret, readTrust } from '@lic/common/src/config/read-credentials.ts';
+import type { SignInConfig } from '@lic/common/src/config/sign-in-config.ts';
 import type { IdentityProvider } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { SignInOptions } from '@lic/server-app';
-import { readSecret, readTrust } from '../config/read-credentials.ts';
-import type { SignInConfig } from '../config/sign-in-config.ts';
 
 /** Converts a server's key `signIn`. Throws `CONFIG_INVALID`. */
 export async function readSignIn(config: SignInConfig): Promise<SignInOptions> {

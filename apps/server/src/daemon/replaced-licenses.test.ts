@@ -1,7 +1,7 @@
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { fakeServiceManager } from '../testing/fake-service-manager.ts';
 import { replacedLicensesMax, replaceLicenseFile } from './replaced-licenses.ts';
 
 it('keeps only the newest versions of a license file', async () => {

@@ -1,10 +1,10 @@
 import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
+import { readOwnFile } from '@lic/common/src/files/read-own-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 import { type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { readOwnFile } from '../files/read-own-file.ts';
-import { replaceFile } from '../files/replace-file.ts';
-import { services } from '../system/services/this-system.ts';
 
 /** How many earlier versions of each license file are kept. Older ones are deleted. */
 export const replacedLicensesMax = 20;

@@ -3,11 +3,11 @@
 
 import { access, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
 import { parseBySchema } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import * as z from 'zod';
-import { replaceFile } from '../files/replace-file.ts';
 
 /** How long a request waits for its answer, ms. */
 export const rereadMsMax = 10_000;

@@ -1,6 +1,6 @@
+import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
 import { silentLogger } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { asConfigError } from '../config/as-config-error.ts';
 import { retryStartup } from './retry.ts';
 
 const failure = (code: string) => Object.assign(new Error(code), { code });

@@ -1,10 +1,11 @@
 // Node runs file calls and name lookups in one pool of threads, which the Raft log needs too. A call that hangs keeps
 // its thread and can't be cancelled. So each other user of the pool makes one call at a time: the usage record, the
 // license files, a reread, the view of the site, and the metrics. libuv gives name lookups at most half of the pool.
+
+import { exitWithoutThreads } from '@lic/common/src/output/background-output.ts';
 import type { Runtime } from '@lic/interfaces';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { exitWithoutThreads } from '../output/background-output.ts';
 
 /** Enough for the log while all other users hang. Node's default is 4. */
 const poolThreads = 16;

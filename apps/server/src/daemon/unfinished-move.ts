@@ -1,7 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { carriedBackupPath } from '../config/data-paths.ts';
-import { usageError } from '../system/usage-error.ts';
+import { carriedBackupPath } from '@lic/common/src/config/data-paths.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 
 /** Where `lic setup` keeps the backup of hosted seats until it is restored, beside the server's configuration. */
 export const movingDirectory = (configDirectory: string): string => join(configDirectory, 'moving-from-hosting');

@@ -1,8 +1,8 @@
 // A server of lic 1.1 does not take the kernel's lock. It only leaves a file with its process id in the log's directory.
 import { readdir } from 'node:fs/promises';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { currentProcess, pidLocksIn } from '@lic/consensus/internal';
 import { runtime } from '@lic/runtime';
-import { logDirectory } from '../config/data-paths.ts';
 import { takesRereadRequest } from './reread-requests.ts';
 
 /** Names the server of lic 1.1 that is using a data directory, if there is one. */

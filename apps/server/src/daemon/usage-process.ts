@@ -2,13 +2,13 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import { childFailure } from '@lic/common/src/system/child-failure.ts';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
 import { LicError, type Timer } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
 import type { UsageReader } from '@lic/usage';
-import { childFailure } from '../system/child-failure.ts';
-import { ownCommand } from '../system/own-command.ts';
 import { jsonPieces } from './json-pieces.ts';
 
 /** Limits of the reader process. If it exceeds the time or the memory, it is killed and its requests fail. */

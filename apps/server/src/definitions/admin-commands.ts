@@ -1,7 +1,12 @@
 import { Argument, Option } from '@commander-js/extra-typings';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import {
+  ipAddress,
+  withAdminOptions,
+  withClientOptions,
+  withSeatOptions,
+} from '@lic/common/src/command-line/options.ts';
 import type { AdminRole } from '@lic/core';
-import type { CommandLine } from './command-line.ts';
-import { ipAddress, withAdminOptions, withClientOptions, withSeatOptions } from './options.ts';
 
 /** A copy of `adminRoles`, so that printing the help does not load `@lic/core`. */
 const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
@@ -13,8 +18,8 @@ const roles = ['viewer', 'helpdesk', 'operator', 'admin'] satisfies AdminRole[];
 export function addAdminCommands({ addCommand, runs, send }: CommandLine): void {
   const admin = <Usage extends string>(usage: Usage, description: string) =>
     withAdminOptions(addCommand(usage, description));
-  const loadRecovery = () => import('../admin/recovery.ts');
-  const loadPolicy = () => import('../admin/policy.ts');
+  const loadRecovery = () => import('../cli/admin/recovery.ts');
+  const loadPolicy = () => import('../cli/admin/policy.ts');
 
   admin(
     'drain <server>',
@@ -38,11 +43,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--user <user>', "revoke this user's grants, on all hosts unless --host is given")
     .option('--host <host>', 'revoke the grants on this host, for all users unless --user is given')
     .option('--reason <text>', 'the reason shown to the client', 'removed by an administrator')
-    .action(runs(() => import('../admin/remove.ts'), 'remove'));
+    .action(runs(() => import('../cli/admin/remove.ts'), 'remove'));
   admin('name [feature] [user]', 'list the owners of named seats, assign a seat to a user, or unassign one with --free')
     .option('--free <user>', "unassign this user's seat and tell the client to stop using it")
     .option('--version <version>', 'the feature version, if several versions have named seats')
-    .action(runs(() => import('../admin/name.ts'), 'name'));
+    .action(runs(() => import('../cli/admin/name.ts'), 'name'));
 
   const administrators = addCommand('admin', 'show, add and remove administrators');
   const adminCommand = <Usage extends string>(usage: Usage, description: string) =>
@@ -64,9 +69,9 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       ),
     )
     .option('--renew', 'with --secret-file: restart the period of --expires, even if the access is still valid')
-    .action(runs(() => import('../admin/add-administrator.ts'), 'addAdministrator'));
+    .action(runs(() => import('../cli/admin/add-administrator.ts'), 'addAdministrator'));
   adminCommand('list', 'list the administrators, and who is signed in').action(
-    runs(() => import('../admin/administrators.ts'), 'listAdministrators'),
+    runs(() => import('../cli/admin/administrators.ts'), 'listAdministrators'),
   );
   adminCommand('remove <name>', 'remove an administrator from all servers').action((name, options) =>
     send({ verb: 'adminRemove', name }, options),
@@ -75,7 +80,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     send({ verb: 'adminSignOut', name }, options),
   );
 
-  const loadLogin = () => import('../console/login.ts');
+  const loadLogin = () => import('../cli/console/login.ts');
   withClientOptions(
     addCommand(
       'login',
@@ -106,7 +111,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   const alerts = addCommand('alerts', 'test webhook and e-mail alerts');
   withAdminOptions(
     alerts.command('test').description('have every server send a test alert to its configured recipients'),
-  ).action(runs(() => import('../admin/alerts.ts'), 'testAlerts'));
+  ).action(runs(() => import('../cli/admin/alerts.ts'), 'testAlerts'));
 
   const policy = addCommand('policy', 'show, check and change the seat allocation policy');
   const policyCommand = <Usage extends string>(usage: Usage, description: string) =>
@@ -138,7 +143,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .action(runs(loadPolicy, 'explainPolicy'));
 
   const directory = addCommand('directory', "show and sync the policy's groups from LDAP or Active Directory");
-  const loadDirectory = () => import('../admin/directory.ts');
+  const loadDirectory = () => import('../cli/admin/directory.ts');
   withAdminOptions(directory.command('show').description('list the groups, and the result of the last sync')).action(
     runs(loadDirectory, 'showDirectory'),
   );
@@ -152,7 +157,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       "confirm the pending directory changes for these policy groups. Confirmation is required if a group was deleted, has lost most of its members, or has members who can't be found",
     )
     .action(runs(loadDirectory, 'syncDirectory'));
-  directory.command('read', { hidden: true }).action(runs(() => import('../servers/read-groups.ts'), 'readGroups'));
+  directory.command('read', { hidden: true }).action(runs(() => import('../cli/servers/read-groups.ts'), 'readGroups'));
 
   withSeatOptions(
     admin(
@@ -173,7 +178,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       "the client's IP address (default: the address from which the user holds a seat on that host)",
       ipAddress,
     )
-    .action(runs(() => import('../admin/explain.ts'), 'explain'));
+    .action(runs(() => import('../cli/admin/explain.ts'), 'explain'));
   admin('time', "show each server's system clock, and the time used for license expiry checks")
     .addArgument(
       new Argument(
@@ -182,7 +187,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       ).choices(['accept', 'reset'] as const),
     )
     .option('--yes', 'confirm the reset; without this option, `reset` only shows what it would do')
-    .action(runs(() => import('../admin/time.ts'), 'time'));
+    .action(runs(() => import('../cli/admin/time.ts'), 'time'));
 
   admin(
     'repair [server]',
@@ -218,7 +223,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
       "read this machine's stopped server; to lose no change in a move, repeat this with the same file on each server",
     )
     .option('-c, --config <file>', "with --stopped: the server's configuration")
-    .action(runs(() => import('../admin/backup.ts'), 'backup'));
+    .action(runs(() => import('../cli/admin/backup.ts'), 'backup'));
   addCommand(
     'restore <file>',
     'restore a stopped server from a backup; use this command if every server has lost its data',
@@ -227,5 +232,5 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--yes', 'confirm the action; otherwise only a preview is shown')
     .option('--check', 'only verify the backup, and show its contents')
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../admin/restore.ts'), 'restore'));
+    .action(runs(() => import('../cli/admin/restore.ts'), 'restore'));
 }

@@ -1,6 +1,6 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
-import { optionSet, withAdminOptions } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { optionSet, withAdminOptions } from '@lic/common/src/command-line/options.ts';
 
 /** Declares further subcommands of `lic license`. */
 export type AddRenewals = (licenses: Command, runs: CommandLine['runs']) => void;
@@ -10,7 +10,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine, addRenewal
   addCommand('inspect <files...>', 'show and verify license files, and list their seat counts over time')
     .option('--key <key>', "the vendor's public key, or a file containing it; if omitted, the signature is not checked")
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../licenses/inspect.ts'), 'inspect'));
+    .action(runs(() => import('../cli/licenses/inspect.ts'), 'inspect'));
 
   const licenses = addCommand('license', 'add, pull, list, save and remove the active licenses');
   const licenseCommand = <Usage extends string>(usage: Usage, description: string) =>
@@ -20,8 +20,8 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine, addRenewal
       .option('--dry-run', 'check and preview the change without applying it')
       .option('--yes', 'make the change even if seats are lost or grants are revoked'),
   );
-  const loadChanges = () => import('../admin/license-changes.ts');
-  const loadInForce = () => import('../admin/licenses-in-force.ts');
+  const loadChanges = () => import('../cli/admin/license-changes.ts');
+  const loadInForce = () => import('../cli/admin/licenses-in-force.ts');
   withChangeOptions(licenseCommand('add <file...>', 'add licenses on all servers')).action(
     runs(loadChanges, 'addLicenseFiles'),
   );

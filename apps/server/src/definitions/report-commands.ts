@@ -1,7 +1,15 @@
 import { Option } from '@commander-js/extra-typings';
-import { sortColumns } from '../reports/feature-order.ts';
-import type { CommandLine } from './command-line.ts';
-import { collect, date, optionSet, port, targetPercent, wholeNumber, withAdminOptions } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import {
+  collect,
+  date,
+  optionSet,
+  port,
+  targetPercent,
+  wholeNumber,
+  withAdminOptions,
+} from '@lic/common/src/command-line/options.ts';
+import { sortColumns } from '../cli/reports/feature-order.ts';
 
 const withSourceOptions = optionSet((command) =>
   withAdminOptions(command)
@@ -28,7 +36,7 @@ const withSelectionOptions = optionSet((command) =>
 
 /** Declares the commands that show how the licenses are used. */
 export function addReportCommands({ addCommand, runs }: CommandLine): void {
-  const load = () => import('../reports/report.ts');
+  const load = () => import('../cli/reports/report.ts');
   const report = addCommand(
     'report [path...]',
     'report on license usage, including recommendations, costs, denials and users; reads from the servers or from files',
@@ -66,8 +74,8 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
       ]),
     )
     .enablePositionalOptions()
-    .action(runs(() => import('../reports/summary.ts'), 'report'));
-  const loadFeature = () => import('../reports/feature-reports.ts');
+    .action(runs(() => import('../cli/reports/summary.ts'), 'report'));
+  const loadFeature = () => import('../cli/reports/feature-reports.ts');
   withSpanOptions(withAdminOptions(report.command('curve <feature> [directory]')))
     .description(
       'print the number of seats in use, the number of licensed seats and the queue length over time (default: the last day)',
@@ -109,11 +117,11 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(load, 'exportReport'));
   report
     .command('read <directory>', { hidden: true })
-    .action(runs(() => import('../reports/read-usage.ts'), 'readUsage'));
+    .action(runs(() => import('../cli/reports/read-usage.ts'), 'readUsage'));
   withAdminOptions(
     addCommand('console', 'open the console in a browser on this machine, using a verified connection to the servers'),
   )
     .option('--port <port>', 'the port to listen on at 127.0.0.1 (default: any free port)', port)
     .option('--no-open', 'only print the URL')
-    .action(runs(() => import('../console/console.ts'), 'openConsole'));
+    .action(runs(() => import('../cli/console/console.ts'), 'openConsole'));
 }

@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 
 /** Declares the commands that run a server. */
 export function addServeCommands({ addCommand, runs }: CommandLine): void {
@@ -18,11 +18,11 @@ export function addServeCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--json', 'print one line of JSON when ready to accept connections')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
-    .action(runs(() => import('../servers/serve.ts'), 'serve'));
+    .action(runs(() => import('../cli/servers/serve.ts'), 'serve'));
   addCommand(
     'test-server [features...]',
     'run a license server for testing a product; specify each feature as NAME or NAME=COUNT',
   )
     .option('--terms <file>', 'a license terms file that defines additional features to serve and their settings')
-    .action(runs(() => import('../servers/test-server.ts'), 'testServer'));
+    .action(runs(() => import('../cli/servers/test-server.ts'), 'testServer'));
 }

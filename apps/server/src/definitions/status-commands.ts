@@ -1,6 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
-import { wholeNumber, withClientOptions, withServerOptions } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { wholeNumber, withClientOptions, withServerOptions } from '@lic/common/src/command-line/options.ts';
 
 /** Declares the commands that show the servers and their seats. */
 export function addStatusCommands({ addCommand, runs }: CommandLine): void {
@@ -32,7 +32,7 @@ export function addStatusCommands({ addCommand, runs }: CommandLine): void {
         'list only the grants, queued checkouts and recent denials that contain all these words, such as a label, user, host, project or feature (exit code 1 if there are none)',
       ).conflicts(['lmstat', 'all', 'config']),
     )
-    .action(runs(() => import('../status/status.ts'), 'status'));
+    .action(runs(() => import('../cli/status/status.ts'), 'status'));
 
   withServerOptions(
     addCommand('lmstat', "emulate FlexNet's lmstat for schedulers and monitors (exit code 1 if no data is available)"),
@@ -56,5 +56,5 @@ export function addStatusCommands({ addCommand, runs }: CommandLine): void {
     .option('--vd', 'has no effect: the vendor daemon status is always shown (-vd is also accepted)')
     .option('--no-user-info', 'omit holders and queues')
     .option('-v, --version', 'print the version without contacting a server')
-    .action(runs(() => import('../status/lmstat.ts'), 'lmstat'));
+    .action(runs(() => import('../cli/status/lmstat.ts'), 'lmstat'));
 }

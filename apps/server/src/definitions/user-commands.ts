@@ -1,6 +1,6 @@
 import { Argument, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
-import { ignoreOption, onlyOption, withAdminOptions } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { ignoreOption, onlyOption, withAdminOptions } from '@lic/common/src/command-line/options.ts';
 
 const columnHelp = 'the heading of the name column, or its number if there are no headings';
 
@@ -31,9 +31,9 @@ export function addUserCommands({ addCommand, runs }: CommandLine): void {
       '-o, --out <file>',
       'write the key to this new file; with --from, the output is a CSV list of names and keys',
     )
-    .action(runs(() => import('../admin/users/add-users.ts'), 'addUsers'));
+    .action(runs(() => import('../cli/admin/users/add-users.ts'), 'addUsers'));
   userCommand('list', "list the users who have personal keys, with each key's expiry date and the seats in use").action(
-    runs(() => import('../admin/users/list-users.ts'), 'listUsers'),
+    runs(() => import('../cli/admin/users/list-users.ts'), 'listUsers'),
   );
   userCommand('remove [user...]', "remove users' personal keys, and revoke the seats checked out with those keys")
     .option('--except <file>', 'remove all users who are not in this CSV staff list; keys of automated jobs are kept')
@@ -42,7 +42,7 @@ export function addUserCommands({ addCommand, runs }: CommandLine): void {
     .addOption(ignoreOption())
     .option('--dry-run', 'with --except: only print who would be removed')
     .option('--yes', 'with --except: proceed even if more than half of all users would be removed')
-    .action(runs(() => import('../admin/users/remove-keys.ts'), 'removeKeys'));
+    .action(runs(() => import('../cli/admin/users/remove-keys.ts'), 'removeKeys'));
   userCommand('require', 'set whether checkouts require a personal key')
     .addArgument(
       new Argument(
@@ -50,5 +50,5 @@ export function addUserCommands({ addCommand, runs }: CommandLine): void {
         'if "on", every checkout requires a personal key, and checkouts with the shared license key are denied',
       ).choices(['on', 'off']),
     )
-    .action(runs(() => import('../admin/users/require-keys.ts'), 'requireKeys'));
+    .action(runs(() => import('../cli/admin/users/require-keys.ts'), 'requireKeys'));
 }

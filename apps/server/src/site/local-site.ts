@@ -1,17 +1,17 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { membersIn, siteFiles, vendorConfigName } from '@lic/common/src/config/site-members.ts';
+import { failureCause } from '@lic/common/src/files/failure-cause.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { serviceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import type { SiteMember } from '@lic/protocol/internal/api';
 import * as z from 'zod';
-import { membersIn, siteFiles, vendorConfigName } from '../../config/site-members.ts';
-import { failureCause } from '../../files/failure-cause.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { serviceOf } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 const recordSchema = z.object({
   url: z.string(),

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { firstConfigPath } from '@lic/common/src/config/site-members.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { siteCommand } from '@lic/common/src/system/services/standard-place.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { endpointOf } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { firstConfigPath } from '../../config/site-members.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { siteCommand } from '../../system/services/standard-place.ts';
-import { quoted } from '../../system/shell-words.ts';
 import { readRecord } from './local-site.ts';
 
 /**

@@ -1,13 +1,13 @@
 // The last view of a site that this user has seen. With it, `lic status --all` still finds the other vendors when the
 // triad that it is told to ask is down.
 import { dirname, join } from 'node:path';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { readOwnFile } from '@lic/common/src/files/read-own-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import type { KnownServer } from '@lic/common/src/remote/server-list.ts';
+import { homeDirectory } from '@lic/common/src/system/own-user.ts';
 import { sha256Hex } from '@lic/core';
 import { type SiteTriad, siteSchema } from '@lic/protocol/internal/api';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { readOwnFile } from '../../files/read-own-file.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import type { KnownServer } from '../../remote/server-list.ts';
-import { homeDirectory } from '../../system/own-user.ts';
 
 function pathFor(servers: readonly KnownServer[]): string | undefined {
   const home = homeDirectory();

@@ -1,9 +1,9 @@
+import { siteFiles, siteMembers } from '@lic/common/src/config/site-members.ts';
+import { transportsWith } from '@lic/common/src/remote/server-list.ts';
+import { surveyTriads } from '@lic/common/src/remote/site-survey.ts';
 import type { Runtime } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import type { Site } from '@lic/protocol/api';
-import { siteFiles, siteMembers } from '../../config/site-members.ts';
-import { transportsWith } from '../../remote/server-list.ts';
-import { surveyTriads } from '../../remote/site-survey.ts';
 
 /** How long a survey is reused. Anybody may ask for one, and that must not put load on another vendor's servers. */
 export const surveyKeptMs = 5_000;

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { managedServiceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { LicError } from '@lic/interfaces';
-import type { ServerConfig } from '../../config/server-config.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { managedServiceOf } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
-import { quoted } from '../../system/shell-words.ts';
 
 /**
  * For servers that start with empty data directories and without `--new` (guarantee M1 Forming).

@@ -1,3 +1,4 @@
+import type { Certificate } from '@lic/common/src/keys/certificate.ts';
 import { raft } from '@lic/consensus';
 import { ed25519Scheme, type Ledger } from '@lic/core';
 import { LicError, silentLogger } from '@lic/interfaces';
@@ -7,7 +8,6 @@ import { createServer, type Server, type ServerOptions } from '@lic/server-app';
 import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
-import type { Certificate } from '../keys/certificate.ts';
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 
 /** The server's name in its license. */

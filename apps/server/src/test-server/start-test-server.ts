@@ -1,11 +1,11 @@
 import { type Client, type ClientOptions, connectTo, createClient } from '@lic/client';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { encodeBase64url, featureNames, licenseLimits } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import { tcp } from '@lic/transport-tcp';
-import { makeCertificate } from '../keys/certificate.ts';
 import { MemoryServer, serverName } from './memory-server.ts';
 import type { TestClientOptions, TestFeature, TestServer, TestServerOptions } from './test-server.ts';
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';

@@ -9,9 +9,9 @@ import {
 import { createServer as createTlsServer, type ServerOptions } from 'node:https';
 import type { Server } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
 import type { Alert } from '@lic/server-app';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
-import { parseServerConfig } from '../config/server-config.ts';
 import { readAlerts } from '../daemon/alerts/read-alerts.ts';
 
 export const sampleAlert: Alert = {

@@ -1,13 +1,13 @@
+import { usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { silentLogger } from '@lic/interfaces';
 import { createServer, type Server } from '@lic/server-app';
 import { until } from '@lic/support/waiting';
-import { usageDirectory } from '../config/data-paths.ts';
-import type { ServerConfig } from '../config/server-config.ts';
 import { licenseFiles } from '../daemon/license-file.ts';
 import { LiveSettings } from '../daemon/live-settings.ts';
 import { logOptions } from '../daemon/log-options.ts';
-import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 
 /**
  * Starts the only server of a license as a release would whose highest ledger version is `versionMax`, and waits until

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { expect, it } from 'vitest';
-import { fakeMachine } from '../../testing/fake-machine.ts';
-import { printedBy } from '../../testing/printed.ts';
+import { fakeMachine } from '../testing/fake-machine.ts';
 import { askForServers } from './ask-for-servers.ts';
 import { addressed } from './own-rank.ts';
 

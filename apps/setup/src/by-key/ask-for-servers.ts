@@ -1,10 +1,10 @@
 import { hostname } from 'node:os';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import type { Keyboard } from '@lic/common/src/keys/passphrase.ts';
+import { printError } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { isLoopback } from '@lic/runtime/internal/addresses';
-import type { Keyboard } from '../../keys/passphrase.ts';
-import { printError } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { addressesOfHost } from '../setup/address-families.ts';
-import { Questions } from '../setup/questions.ts';
+import { addressesOfHost } from '@lic/server/src/check/address-families.ts';
 
 /** Debian maps a machine's own name to this address, whatever other machines get for it. */
 const debianOwnAddress = '127.0.1.1';

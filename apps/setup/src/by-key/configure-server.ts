@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type License, verifyLicenses } from '@lic/core';
-import { hostIn, portIn } from '../../config/address.ts';
-import { configuredServers } from '../../config/configured-servers.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { draftConfig, type GivenLicense } from '../setup/draft-config.ts';
-import { Questions } from '../setup/questions.ts';
-import { checkAndWrite, type ServerFiles } from '../setup/write-server.ts';
+import { vendorKeyPath } from '@lic/server/src/site/local-site.ts';
+import { draftConfig, type GivenLicense } from '../configure/draft-config.ts';
+import { checkAndWrite, type ServerFiles } from '../configure/write-server.ts';
 import { isTriadOf } from '../vendors/choose-addresses.ts';
 import { draftVendor } from '../vendors/draft-vendor.ts';
-import { vendorKeyPath } from './local-site.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { addressed } from './own-rank.ts';
 

@@ -1,11 +1,11 @@
 import { rm } from 'node:fs/promises';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { isOutcomeUnknown } from '@lic/common/src/remote/requests.ts';
 import { joinLicenses, verifyLicenses } from '@lic/core';
 import { startText } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
+import { changeBy, pulledPath } from '@lic/server/src/daemon/pulled-license.ts';
 import { whyNotUnattended } from '@lic/vendor/internal';
-import { changeBy, pulledPath } from '../../daemon/pulled-license.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { isOutcomeUnknown } from '../../remote/requests.ts';
 import { dueTimeMs } from './due-time.ts';
 import type { OwnServer } from './own-server.ts';
 

@@ -1,6 +1,6 @@
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { expect, it } from 'vitest';
-import { printedBy } from '../../testing/printed.ts';
 import { checkedRank, clockOffsetMsMax, type OwnRankOptions } from './own-rank.ts';
 
 const port = await freeBasePort();

@@ -1,16 +1,16 @@
 import { readFile } from 'node:fs/promises';
+import { adminTokenPath } from '@lic/common/src/config/admin-token.ts';
+import { localAddress } from '@lic/common/src/config/server-addresses.ts';
+import { readServerConfig, type ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { type IdentityFile, readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { askAdmin, connect } from '@lic/common/src/remote/requests.ts';
+import { type KnownServer, transportsWith } from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { adminTokenPath } from '../../config/admin-token.ts';
-import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
-import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
-import { askAdmin, connect } from '../../remote/requests.ts';
-import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { quoted } from '../../system/shell-words.ts';
-import { localAddress } from '../setup/server-addresses.ts';
-import { vendorKeyPath } from './local-site.ts';
+import { vendorKeyPath } from '@lic/server/src/site/local-site.ts';
 
 /** The server of a configuration on this machine, which is asked with its own admin token. */
 export class OwnServer {

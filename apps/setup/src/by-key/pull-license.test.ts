@@ -5,11 +5,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
+import { pulledPath } from '@lic/server/src/daemon/pulled-license.ts';
+import { vendorDecisionPath } from '@lic/server/src/daemon/vendor-decision.ts';
+import type { SetupRecord } from '@lic/server/src/site/local-site.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished } from 'vitest';
-import { pulledPath } from '../../daemon/pulled-license.ts';
-import { vendorDecisionPath } from '../../daemon/vendor-decision.ts';
-import type { SetupRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
 import { pullLicense } from './pull-license.ts';
 

@@ -1,12 +1,14 @@
 import { rm } from 'node:fs/promises';
+import { pullFailuresPath } from '@lic/common/src/config/data-paths.ts';
+import { firstConfigPath } from '@lic/common/src/config/site-members.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { readLicenses } from '@lic/common/src/keys/license-input.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { siteCommand } from '@lic/common/src/system/services/standard-place.ts';
 import { joinLicenses, type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
 import { verifyLoggedLicenses } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import type { ServerAnswer, ServerBody } from '@lic/vendor';
-import { withProof } from '@lic/vendor/internal';
-import { pullFailuresPath } from '../../config/data-paths.ts';
-import { firstConfigPath } from '../../config/site-members.ts';
 import {
   acceptanceText,
   plannedAdvice,
@@ -14,13 +16,11 @@ import {
   replacementText,
   type VendorDecision,
   vendorDecisionPath,
-} from '../../daemon/vendor-decision.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { readLicenses } from '../../keys/license-input.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { siteCommand } from '../../system/services/standard-place.ts';
+} from '@lic/server/src/daemon/vendor-decision.ts';
+import type { SetupRecord } from '@lic/server/src/site/local-site.ts';
+import type { ServerAnswer, ServerBody } from '@lic/vendor';
+import { withProof } from '@lic/vendor/internal';
 import { type Loaded, loadUnattended } from './load-unattended.ts';
-import type { SetupRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
 import { callVendor } from './vendor-calls.ts';
 

@@ -1,5 +1,5 @@
+import type { Question } from '@lic/common/src/command-line/questions.ts';
 import { expect, it } from 'vitest';
-import type { Question } from '../setup/questions.ts';
 import { type ReplacementOptions, replacedRank } from './replaced-rank.ts';
 
 const address = (n: number): string => `tls://192.0.2.${n}:7411`;

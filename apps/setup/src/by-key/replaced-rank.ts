@@ -1,8 +1,8 @@
 import { hostname } from 'node:os';
+import type { Questions } from '@lic/common/src/command-line/questions.ts';
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { endpointOf } from '@lic/core/internal';
-import { hostIn, portIn } from '../../config/address.ts';
-import { usageError } from '../../system/usage-error.ts';
-import type { Questions } from '../setup/questions.ts';
 import { leadsNowhere } from './ask-for-servers.ts';
 import { addressed, isLocal, type OwnRank } from './own-rank.ts';
 

@@ -1,6 +1,6 @@
+import { portIn } from '@lic/common/src/config/address.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { endpointOf } from '@lic/core/internal';
-import { portIn } from '../../config/address.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { addressed } from './own-rank.ts';
 
 /**

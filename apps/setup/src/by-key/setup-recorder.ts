@@ -1,9 +1,15 @@
 import { existsSync } from 'node:fs';
-import { usageDirectory } from '../../config/data-paths.ts';
-import { plain, print } from '../../output/print.ts';
-import { asOwner } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { isReplacing, type LocalServer, readRecord, type SetupRecord, writeRecord } from './local-site.ts';
+import { usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { asOwner } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
+import {
+  isReplacing,
+  type LocalServer,
+  readRecord,
+  type SetupRecord,
+  writeRecord,
+} from '@lic/server/src/site/local-site.ts';
 import { changesMachines, isNewSale, saveNewSale } from './new-sale.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { OwnServer } from './own-server.ts';

@@ -1,10 +1,10 @@
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { membersIn } from '@lic/common/src/config/site-members.ts';
+import { plain, printError } from '@lic/common/src/output/print.ts';
+import { acceptsConnections } from '@lic/common/src/remote/probe.ts';
 import { endpointOf } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { noticeLine } from '@lic/protocol/internal';
-import { hostIn, portIn } from '../../config/address.ts';
-import { membersIn } from '../../config/site-members.ts';
-import { plain, printError } from '../../output/print.ts';
-import { acceptsConnections } from '../../remote/probe.ts';
 import { addressed } from './own-rank.ts';
 
 /** Says so, and returns false, if the configuration at `path` has other servers than the options of `lic setup`. */

@@ -1,11 +1,11 @@
 import { postToVendor } from '@lic/client/internal';
+import { officeTooOld } from '@lic/common/src/remote/office-release.ts';
+import { resolveProxy } from '@lic/common/src/remote/server-list.ts';
 import { isLicError, LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';
 import { type MoveAnswer, type MoveBody, type MoveCall, moveCalls } from '@lic/vendor/internal';
 import * as z from 'zod';
-import { officeTooOld } from '../../remote/office-release.ts';
-import { resolveProxy } from '../../remote/server-list.ts';
 
 /** The way to a vendor's service. */
 export interface VendorRoute {

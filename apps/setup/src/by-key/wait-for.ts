@@ -1,6 +1,6 @@
+import { plain, print } from '@lic/common/src/output/print.ts';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { plain, print } from '../../output/print.ts';
 
 /** Repeats an attempt until it returns an object. A text says what it waits for, and is printed when it changes. */
 export async function waitFor<Value extends object>(

@@ -1,9 +1,9 @@
 import { activateLicense } from '@lic/client/node';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { resolveProxy, resolveVendorKey } from '@lic/common/src/remote/server-list.ts';
+import { vendorAt } from '@lic/common/src/remote/vendor-at.ts';
 import { endText, parsePersonalKey } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plain, print, printError } from '../../output/print.ts';
-import { resolveProxy, resolveVendorKey } from '../../remote/server-list.ts';
-import { vendorAt } from '../../remote/vendor-at.ts';
 import { type InstallOptions, scopeOf } from './install.ts';
 
 /** `lic activate URL KEY`: activates this machine for all products of the service's vendor. */

@@ -1,6 +1,6 @@
+import { print, printTable } from '@lic/common/src/output/print.ts';
 import type { HostFacts } from '@lic/core';
 import { builtInFacts, type HostFactKind, hostFactHashes } from '@lic/core/internal';
-import { print, printTable } from '../../output/print.ts';
 
 const titles: Readonly<Record<HostFactKind, string>> = {
   machine: 'machine id',

@@ -1,8 +1,8 @@
+import { requestedAddress } from '@lic/common/src/config/server-addresses.ts';
+import { loadOrMakeIdentity } from '@lic/common/src/keys/key-files.ts';
+import { print, printError } from '@lic/common/src/output/print.ts';
+import { prepareDirectory } from '@lic/common/src/system/services/standard-place.ts';
 import { hostFactHashes } from '@lic/core/internal';
-import { loadOrMakeIdentity } from '../../keys/key-files.ts';
-import { print, printError } from '../../output/print.ts';
-import { requestedAddress } from '../../site/setup/server-addresses.ts';
-import { prepareDirectory } from '../../system/services/standard-place.ts';
 import { explainHost, removableHashes } from './explain-host.ts';
 
 /** `lic identity [-o DIR]`: generates or shows this server's identity. */

@@ -1,9 +1,9 @@
-import { print } from '../../output/print.ts';
-import { type DraftOptions, draftConfig } from '../../site/setup/draft-config.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { openingDelayNote, startCommand } from '../../site/setup/start-command.ts';
-import { checkAndWrite } from '../../site/setup/write-server.ts';
-import { typedCommand } from '../../system/own-command.ts';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { print } from '@lic/common/src/output/print.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { openingDelayNote, startCommand } from '@lic/server/src/site/start-command.ts';
+import { type DraftOptions, draftConfig } from '../configure/draft-config.ts';
+import { checkAndWrite } from '../configure/write-server.ts';
 
 /** `lic init`: writes the configuration of a server. Exit code 2: a check has failed, and nothing was written. */
 export async function init(options: DraftOptions & { readonly json?: boolean }): Promise<number> {

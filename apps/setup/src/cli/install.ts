@@ -1,9 +1,9 @@
 import { installLicense } from '@lic/client/node';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readBytes } from '../../files/read-file.ts';
-import { plain, print } from '../../output/print.ts';
-import { resolveVendorKey } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readBytes } from '@lic/common/src/files/read-file.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { resolveVendorKey } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 
 /** Options of `lic install`. */
 export interface InstallOptions {

@@ -1,23 +1,23 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
+import { withPriority } from '@lic/common/src/output/journal.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { actAsOwnerOf } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
-import { pulledPath } from '../../daemon/pulled-license.ts';
-import { withPriority } from '../../output/journal.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { type Loaded, loadUnattended } from '../../site/by-key/load-unattended.ts';
+import { pulledPath } from '@lic/server/src/daemon/pulled-license.ts';
 import {
   firstConfigIn,
   type LocalServer,
   localServerAt,
   localServers,
   type SetupRecord,
-} from '../../site/by-key/local-site.ts';
-import { OwnServer } from '../../site/by-key/own-server.ts';
-import { pullLicense } from '../../site/by-key/pull-license.ts';
-import { laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
-import { actAsOwnerOf } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
+} from '@lic/server/src/site/local-site.ts';
+import { type Loaded, loadUnattended } from '../by-key/load-unattended.ts';
+import { OwnServer } from '../by-key/own-server.ts';
+import { pullLicense } from '../by-key/pull-license.ts';
+import { laterProxy, namedProxy } from '../by-key/vendor-calls.ts';
 
 /** Options of `lic license pull`. */
 export interface PullOptions {

@@ -1,10 +1,11 @@
 // A server that is told of a first start grants at once, although clients may hold seats (guarantee M1 Forming).
+
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
+import { simulatedService } from '@lic/common/src/testing/simulated-service.ts';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { declareFirstStart, takeFirstStart } from '@lic/server/src/daemon/first-start.ts';
 import { expect, it } from 'vitest';
-import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
-import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
-import { simulatedService } from '../../testing/simulated-service.ts';
 import { ServerStarter } from './server-starter.ts';
 
 it.each([true, false])('a service is told of a first start only if this is one (%s)', async (isNew) => {

@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { describeFailure } from '@lic/common/src/remote/requests.ts';
+import { asOwner, becomeOwnerOf } from '@lic/common/src/system/as-owner.ts';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { readServerConfig } from '../../config/server-config.ts';
-import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { describeFailure } from '../../remote/requests.ts';
-import { startService } from '../../site/setup/start-command.ts';
-import { asOwner, becomeOwnerOf } from '../../system/as-owner.ts';
+import { declareFirstStart, takeFirstStart } from '@lic/server/src/daemon/first-start.ts';
+import { startService } from '@lic/server/src/site/start-command.ts';
 
 /** Starts the server that `lic setup` has configured: as a service, or else in this process. */
 export class ServerStarter {
@@ -31,7 +31,7 @@ export class ServerStarter {
   /** Resolves once the server listens. `isNew` declares that no client holds a seat. */
   async start(path: string, { isNew }: { readonly isNew: boolean }): Promise<void> {
     if (this.isService) return startAsService(path, isNew);
-    const { becomeServer } = await import('./serve.ts');
+    const { becomeServer } = await import('@lic/server/src/cli/servers/serve.ts');
     await becomeOwnerOf(dirname(path));
     this.#isServing = true;
     return new Promise((resolve) => {

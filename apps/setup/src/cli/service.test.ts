@@ -1,11 +1,11 @@
 import { readdir, rm, writeFile } from 'node:fs/promises';
+import type { ServiceManager } from '@lic/common/src/system/services/service-manager.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
+import { simulatedService } from '@lic/common/src/testing/simulated-service.ts';
 import { LicError } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
-import type { ServiceManager } from '../../system/services/service-manager.ts';
-import { services } from '../../system/services/this-system.ts';
-import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
-import { printedBy } from '../../testing/printed.ts';
-import { simulatedService } from '../../testing/simulated-service.ts';
 import { installService, uninstallService } from './service.ts';
 
 const resultOf = async (command: typeof installService): Promise<unknown> =>

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { writePublicCopy } from '../../config/private-config.ts';
-import { readServerConfig } from '../../config/server-config.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { plain, print } from '../../output/print.ts';
-import { checkFirewall } from '../../site/setup/check-firewall.ts';
-import { printFindings } from '../../site/setup/finding.ts';
-import { startService } from '../../site/setup/start-command.ts';
-import { services } from '../../system/services/this-system.ts';
-import { quoted } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { writePublicCopy } from '@lic/common/src/config/private-config.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
+import { checkFirewall } from '@lic/server/src/check/check-firewall.ts';
+import { printFindings } from '@lic/server/src/check/finding.ts';
+import { startService } from '@lic/server/src/site/start-command.ts';
 
 /** Options of `lic service install` and `lic service uninstall`. */
 export interface ServiceOptions {

@@ -1,29 +1,35 @@
 import { dirname, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { checkedVendorUrl } from '@lic/client/internal';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { readInput, readText } from '@lic/common/src/files/read-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { plain, print, printAsProgress, printError, printResult } from '@lic/common/src/output/print.ts';
+import { describeFailure } from '@lic/common/src/remote/requests.ts';
+import { asOwner } from '@lic/common/src/system/as-owner.ts';
+import { prepareDirectory, prepareFirstService, serviceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import type { ServerBody } from '@lic/vendor';
-import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { readInput, readText } from '../../files/read-file.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { plain, print, printAsProgress, printError, printResult } from '../../output/print.ts';
-import { describeFailure } from '../../remote/requests.ts';
-import { configureServer } from '../../site/by-key/configure-server.ts';
-import { finishSetup } from '../../site/by-key/finish-setup.ts';
+import { checkFirewall } from '@lic/server/src/check/check-firewall.ts';
+import { printFindings } from '@lic/server/src/check/finding.ts';
+import { enlargeThreadPool } from '@lic/server/src/daemon/thread-pool.ts';
 import {
   firstConfigIn,
   isReplacing,
   type LocalServer,
   localServers,
   readRecord,
-} from '../../site/by-key/local-site.ts';
-import { arrive } from '../../site/by-key/move-out/arrive.ts';
-import type { MoveOptions } from '../../site/by-key/move-out/consent.ts';
-import { callOffMove, moveOut } from '../../site/by-key/move-out/move-out.ts';
+} from '@lic/server/src/site/local-site.ts';
+import type { ServerBody } from '@lic/vendor';
+import { configureServer } from '../by-key/configure-server.ts';
+import { finishSetup } from '../by-key/finish-setup.ts';
+import { arrive } from '../by-key/move-out/arrive.ts';
+import type { MoveOptions } from '../by-key/move-out/consent.ts';
+import { callOffMove, moveOut } from '../by-key/move-out/move-out.ts';
 import {
   askForSale,
   type Issued,
@@ -31,21 +37,15 @@ import {
   offlineRequest,
   type SetupTask,
   type TimedSale,
-} from '../../site/by-key/obtain-license.ts';
-import { GivenBackup } from '../../site/by-key/replacement/given-backup.ts';
-import { LocalMachine } from '../../site/by-key/replacement/local-machine.ts';
-import { needsVendor } from '../../site/by-key/replacement/server-files.ts';
-import { ServerReplacement } from '../../site/by-key/replacement/server-replacement.ts';
-import { doubtAbout, keyToSend } from '../../site/by-key/setup-key.ts';
-import { type Configured, SetupRecorder } from '../../site/by-key/setup-recorder.ts';
-import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
-import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
-import { checkFirewall } from '../../site/setup/check-firewall.ts';
-import { printFindings } from '../../site/setup/finding.ts';
-import { asOwner } from '../../system/as-owner.ts';
-import { prepareDirectory, prepareFirstService, serviceOf } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
-import { usageError } from '../../system/usage-error.ts';
+} from '../by-key/obtain-license.ts';
+import { GivenBackup } from '../by-key/replacement/given-backup.ts';
+import { LocalMachine } from '../by-key/replacement/local-machine.ts';
+import { needsVendor } from '../by-key/replacement/server-files.ts';
+import { ServerReplacement } from '../by-key/replacement/server-replacement.ts';
+import { doubtAbout, keyToSend } from '../by-key/setup-key.ts';
+import { type Configured, SetupRecorder } from '../by-key/setup-recorder.ts';
+import { checkListApplied } from '../by-key/setup-warnings.ts';
+import { answerIn, laterProxy, namedProxy } from '../by-key/vendor-calls.ts';
 import { ServerStarter } from './server-starter.ts';
 
 /** Options of `lic setup`. */

@@ -1,19 +1,19 @@
 import { resolve } from 'node:path';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { portIn } from '@lic/common/src/config/address.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { firstConfigPath } from '@lic/common/src/config/site-members.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readBytes } from '@lic/common/src/files/read-file.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { actAsOwnerOf, asOwner } from '@lic/common/src/system/as-owner.ts';
+import { managedServiceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 import { errorMessage } from '@lic/interfaces';
-import { portIn } from '../../config/address.ts';
-import { readServerConfig } from '../../config/server-config.ts';
-import { firstConfigPath } from '../../config/site-members.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readBytes } from '../../files/read-file.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { askForLicense, type GivenLicense } from '../../site/setup/draft-config.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { openingDelayNote, startCommand, startService } from '../../site/setup/start-command.ts';
-import { checkAndWrite } from '../../site/setup/write-server.ts';
-import { draftVendor, type VendorOptions } from '../../site/vendors/draft-vendor.ts';
-import { actAsOwnerOf, asOwner } from '../../system/as-owner.ts';
-import { managedServiceOf } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
+import { openingDelayNote, startCommand, startService } from '@lic/server/src/site/start-command.ts';
+import { askForLicense, type GivenLicense } from '../configure/draft-config.ts';
+import { checkAndWrite } from '../configure/write-server.ts';
+import { draftVendor, type VendorOptions } from '../vendors/draft-vendor.ts';
 
 /** Options of `lic site add`. */
 export interface SiteAddOptions extends VendorOptions {

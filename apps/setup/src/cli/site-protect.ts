@@ -1,14 +1,19 @@
 import { lstat, readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import {
+  restrictConfig,
+  withUnlinkedFile,
+  writeConfig,
+  writePublicCopy,
+} from '@lic/common/src/config/private-config.ts';
+import { isClosed } from '@lic/common/src/config/public-copy.ts';
+import { membersIn, siteFiles } from '@lic/common/src/config/site-members.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readOpenText, readText } from '@lic/common/src/files/read-file.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { asOwner } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorMessage } from '@lic/interfaces';
-import { restrictConfig, withUnlinkedFile, writeConfig, writePublicCopy } from '../../config/private-config.ts';
-import { isClosed } from '../../config/public-copy.ts';
-import { membersIn, siteFiles } from '../../config/site-members.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readOpenText, readText } from '../../files/read-file.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { asOwner } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** Options of `lic site protect`. */
 export interface SiteProtectOptions {

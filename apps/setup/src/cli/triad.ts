@@ -1,29 +1,29 @@
 import { readFile } from 'node:fs/promises';
+import type { ServerConfigFile } from '@lic/common/src/config/server-config.ts';
+import { countText } from '@lic/common/src/output/feature-terms.ts';
+import { jsonError } from '@lic/common/src/output/json-error.ts';
+import { print, printError, style } from '@lic/common/src/output/print.ts';
+import { askStatus, bestReport, StatusWatch } from '@lic/common/src/remote/requests.ts';
+import { type KnownServer, transportsWith } from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { whenParentIsGone } from '@lic/common/src/system/parent-process.ts';
+import { typed } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { LicenseFeature } from '@lic/core';
 import { featureNames } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import type { ServerConfigFile } from '../../config/server-config.ts';
-import { readableLogEnd } from '../../daemon/logging/readable-log.ts';
-import { countText } from '../../output/feature-terms.ts';
-import { jsonError } from '../../output/json-error.ts';
-import { print, printError, style } from '../../output/print.ts';
-import { askStatus, bestReport, StatusWatch } from '../../remote/requests.ts';
-import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
-import { type DemoDirectory, demoSizes, prepareDemoDirectory } from '../../site/demo/demo-directory.ts';
-import { LiveClients } from '../../site/demo/live-clients.ts';
-import { openingDelayNote } from '../../site/setup/start-command.ts';
-import { parseOverrides } from '../../site/triad/overrides.ts';
-import { prepareTriadDirectory, type TriadDirectory } from '../../site/triad/triad-directory.ts';
-import { exists, triadPaths } from '../../site/triad/triad-license.ts';
-import { startServer, type TriadProcess } from '../../site/triad/triad-processes.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { whenParentIsGone } from '../../system/parent-process.ts';
-import { typed } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { readableLogEnd } from '@lic/server/src/daemon/logging/readable-log.ts';
+import { openingDelayNote } from '@lic/server/src/site/start-command.ts';
+import { type DemoDirectory, demoSizes, prepareDemoDirectory } from '../demo/demo-directory.ts';
+import { LiveClients } from '../demo/live-clients.ts';
+import { parseOverrides } from '../triad/overrides.ts';
+import { prepareTriadDirectory, type TriadDirectory } from '../triad/triad-directory.ts';
+import { exists, triadPaths } from '../triad/triad-license.ts';
+import { startServer, type TriadProcess } from '../triad/triad-processes.ts';
 
 /** Options of `lic triad`. */
 export interface TriadOptions {

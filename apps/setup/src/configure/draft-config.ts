@@ -1,26 +1,26 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import type { Questions } from '@lic/common/src/command-line/questions.ts';
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { addressServers } from '@lic/common/src/config/server-addresses.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { parseYaml } from '@lic/common/src/files/parse-yaml.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { readLicenseFile } from '@lic/common/src/keys/license-input.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkServerIdentity, type License, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { redactedPath } from '@lic/runtime/internal/files';
+import { backupHeadIn } from '@lic/server/src/backup/backup-file.ts';
+import { listenAddresses } from '@lic/server/src/check/address-families.ts';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
-import { configuredServers } from '../../config/configured-servers.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { parseYaml } from '../../files/parse-yaml.ts';
-import { readText } from '../../files/read-file.ts';
-import { readIdentity, readVendorKey } from '../../keys/key-files.ts';
-import { readLicenseFile } from '../../keys/license-input.ts';
-import { schemaComment } from '../../schemas/schema-files.ts';
-import { services } from '../../system/services/this-system.ts';
-import { quoted } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { backupHeadIn } from '../backup/backup-file.ts';
-import { listenAddresses } from './address-families.ts';
-import type { Questions } from './questions.ts';
+import { schemaComment } from '../schemas/schema-files.ts';
 import { assertRepeated } from './repeated-setup.ts';
-import { addressServers } from './server-addresses.ts';
 
 /** The options of `lic init` that decide what is written. */
 export interface DraftOptions {

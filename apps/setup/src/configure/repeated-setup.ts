@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
+import { readLicenses } from '@lic/common/src/keys/license-input.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type License, licenseHash, parseLicense, splitLicenses } from '@lic/core';
-import { readLicenses } from '../../keys/license-input.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** A server that is configured already, and what a command would write for it. */
 interface Setup {

@@ -1,21 +1,21 @@
 import { existsSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { writeConfig } from '@lic/common/src/config/private-config.ts';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { readPrivateKey } from '@lic/common/src/keys/key-files.ts';
+import { readLicenses } from '@lic/common/src/keys/license-input.ts';
+import { print, printError } from '@lic/common/src/output/print.ts';
+import { prepareDirectory } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorMessage } from '@lic/interfaces';
-import { writeConfig } from '../../config/private-config.ts';
-import { parseServerConfig } from '../../config/server-config.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { readPrivateKey } from '../../keys/key-files.ts';
-import { readLicenses } from '../../keys/license-input.ts';
-import { print, printError } from '../../output/print.ts';
-import { writeSchemaFor } from '../../schemas/schema-files.ts';
-import { prepareDirectory } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { checkServer } from './check-server.ts';
+import { checkServer } from '@lic/server/src/check/check-server.ts';
+import { type Finding, hasErrors, printFindings } from '@lic/server/src/check/finding.ts';
+import { writeSchemaFor } from '../schemas/schema-files.ts';
 import { licenseName } from './draft-config.ts';
-import { type Finding, hasErrors, printFindings } from './finding.ts';
 
 /** The texts of a new server's files. */
 export interface ServerFiles {

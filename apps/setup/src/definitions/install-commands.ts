@@ -1,5 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 
 /** Declares the commands that put a license on a user's machine. */
 export function addInstallCommands({ addCommand, runs }: CommandLine): void {
@@ -8,7 +8,7 @@ export function addInstallCommands({ addCommand, runs }: CommandLine): void {
     .option('--machine', 'install the license for all users (the default for root)')
     .addOption(new Option('--user', 'install the license only for the current user').conflicts('machine'))
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../licenses/install.ts'), 'install'));
+    .action(runs(() => import('../cli/install.ts'), 'install'));
   addCommand(
     'activate <url> <key>',
     'redeem a license key with the vendor, to get a license for this machine or access to hosted seats',
@@ -24,5 +24,5 @@ export function addInstallCommands({ addCommand, runs }: CommandLine): void {
     .option('--machine', 'activate the license for all users (the default for root)')
     .addOption(new Option('--user', 'activate the license only for the current user').conflicts('machine'))
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../licenses/activate.ts'), 'activate'));
+    .action(runs(() => import('../cli/activate.ts'), 'activate'));
 }

@@ -1,5 +1,5 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 
 /** Declares the subcommands of `lic license` that download licenses from the vendor's service. */
 export function addRenewalCommands(licenses: Command, runs: CommandLine['runs']): void {
@@ -21,7 +21,7 @@ export function addRenewalCommands(licenses: Command, runs: CommandLine['runs'])
     )
     .option('--saved', "don't contact the vendor; only load a previously downloaded license file that is now due")
     .option('--json', 'print one JSON line per vendor')
-    .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
+    .action(runs(() => import('../cli/license-pull.ts'), 'pullLicenses'));
   licenses
     .command('admit <key>')
     .description(
@@ -30,5 +30,5 @@ export function addRenewalCommands(licenses: Command, runs: CommandLine['runs'])
     .option('--dir <dir>', 'the directory passed to `lic setup`')
     .option('--proxy <url>', 'the HTTP proxy to use, as in `lic license pull`')
     .option('--yes', "don't ask for confirmation")
-    .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
+    .action(runs(() => import('../cli/license-admit.ts'), 'admitServer'));
 }

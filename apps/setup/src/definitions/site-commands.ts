@@ -1,8 +1,8 @@
 import { Argument, Option } from '@commander-js/extra-typings';
-import { schemaKinds } from '../../files/schema-kinds.ts';
-import { services } from '../../system/services/this-system.ts';
-import type { CommandLine } from './command-line.ts';
-import { collect, ipAddress, port } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect, ipAddress, port } from '@lic/common/src/command-line/options.ts';
+import { schemaKinds } from '@lic/common/src/files/schema-kinds.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 
 /** Declares the commands that set up servers. */
 export function addSiteCommands({ addCommand, runs }: CommandLine): void {
@@ -56,13 +56,13 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
         'callOff',
       ),
     )
-    .action(runs(() => import('../servers/setup.ts'), 'setup'));
+    .action(runs(() => import('../cli/setup.ts'), 'setup'));
   addCommand('identity', "generate or show this server's identity: the key and host id that the vendor needs")
     .option('-o, --out <dir>', 'directory for identity.key', '.')
     .option('--address <address>', 'the address that clients connect to (default: tls://HOSTNAME:7411)')
     .option('--explain', 'also show the machine attributes that the host id is derived from')
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../licenses/identity.ts'), 'identity'));
+    .action(runs(() => import('../cli/identity.ts'), 'identity'));
   addCommand('init', "create and check a server's configuration, prompting for missing values if run in a terminal")
     .option('-c, --config <file>', 'the configuration file to write', 'lic.yaml')
     .option('--license <file>', 'the signed license, or a backup that contains it')
@@ -80,10 +80,10 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-web', "don't open the additional port that serves the console, metrics and browser clients")
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../servers/init.ts'), 'init'));
+    .action(runs(() => import('../cli/init.ts'), 'init'));
   addCommand('schema', 'print the JSON Schema of a kind of file, for editors and validators')
     .addArgument(new Argument('<kind>', 'the kind of file').choices(schemaKinds))
-    .action(runs(() => import('../servers/schema.ts'), 'printSchema'));
+    .action(runs(() => import('../cli/schema.ts'), 'printSchema'));
   const site = addCommand('site', "run several vendors' license servers on the same machines");
   site
     .command('add <license>')
@@ -108,7 +108,7 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-start', "don't enable or start the service (Debian package, RPM or lic.exe)")
     .option('--force', 'overwrite any existing configuration, and continue even if a check fails')
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../servers/site-add.ts'), 'siteAdd'));
+    .action(runs(() => import('../cli/site-add.ts'), 'siteAdd'));
   site
     .command('protect')
     .description("make this machine's configurations private, and update the public copies that other accounts read")
@@ -118,7 +118,7 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
       services.firstConfig,
     )
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../servers/site-protect.ts'), 'siteProtect'));
+    .action(runs(() => import('../cli/site-protect.ts'), 'siteProtect'));
   const service = addCommand('service', 'install and remove the Windows service (preview)');
   const serviceConfig = "the service's configuration (default: %ProgramData%\\lic\\config.yaml)";
   service
@@ -126,13 +126,13 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
     .description("protect a configuration's directory, then install its Windows service and start it")
     .option('-c, --config <file>', serviceConfig)
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../servers/service.ts'), 'installService'));
+    .action(runs(() => import('../cli/service.ts'), 'installService'));
   service
     .command('uninstall')
     .description('stop and remove a Windows service, but keep its keys and data')
     .option('-c, --config <file>', serviceConfig)
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../servers/service.ts'), 'uninstallService'));
+    .action(runs(() => import('../cli/service.ts'), 'uninstallService'));
   addCommand('triad', 'run all servers listed in a license as separate processes on this machine')
     .addOption(
       new Option(
@@ -173,5 +173,5 @@ export function addSiteCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--json', 'print one line of JSON when the servers are ready')
     .addOption(new Option('--exit-with-parent', 'exit when standard input closes').hideHelp())
-    .action(runs(() => import('../servers/triad.ts'), 'triad'));
+    .action(runs(() => import('../cli/triad.ts'), 'triad'));
 }

@@ -1,14 +1,14 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { typed } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { lockFileName } from '@lic/consensus/internal';
 import { joinLicenses, parseTerms, verifyLicenses } from '@lic/core';
 import { signLicenseWith } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tryLockFile } from '@lic/runtime/internal/file-lock';
-import { replaceFile } from '../../files/replace-file.ts';
-import { typed } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { sampleTerms } from '../triad/sample-terms.ts';
 import {
   addressesOf,

@@ -1,13 +1,13 @@
+import { logDirectory, usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import { initialSettings, wantedSettingsOf } from '@lic/common/src/config/ledger-settings.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { readIdentity } from '@lic/common/src/keys/key-files.ts';
 import { fileLogStore } from '@lic/consensus';
 import { encodeConfiguration } from '@lic/consensus/internal';
 import { adminKeyOf, encodeBase64url, ledgerVersions } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
 import { formFromLedger } from '@lic/server-app/internal';
 import { seededRandom } from '@lic/testkit/internal';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import { initialSettings, wantedSettingsOf } from '../../config/ledger-settings.ts';
-import { readServerConfig } from '../../config/server-config.ts';
-import { readIdentity } from '../../keys/key-files.ts';
 import type { TriadDirectory } from '../triad/triad-directory.ts';
 import { localMs } from './calendar.ts';
 import { demoDemands } from './demands.ts';

@@ -1,7 +1,7 @@
 import { appendFile, copyFile, link, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
 import type { AddedLine } from '@lic/core';
-import { makeDirectory } from '../../files/make-directory.ts';
 
 /** Writes a generated usage record into an empty directory, in the files that a server would have written. */
 export class RecordWriter {

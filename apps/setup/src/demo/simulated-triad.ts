@@ -1,3 +1,4 @@
+import type { KeyFile } from '@lic/common/src/keys/key-files.ts';
 import {
   type AddedLine,
   ed25519Scheme,
@@ -9,7 +10,6 @@ import {
 import { createLedger, encodeBase64url, encodeCommand, usageSignedBytes } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
-import type { KeyFile } from '../../keys/key-files.ts';
 import type { Job } from './demands.ts';
 
 type Unstamped<Command = LedgerCommand> = Command extends unknown ? Omit<Command, 'at'> : never;

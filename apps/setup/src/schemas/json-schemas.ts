@@ -1,8 +1,8 @@
+import { configSchema } from '@lic/common/src/config/config-keys.ts';
+import type { SchemaKind } from '@lic/common/src/files/schema-kinds.ts';
 import { licenseLimits, licenseServerSchema, termsSchema } from '@lic/core/internal';
 import { policyFileSchema } from '@lic/core/internal/policy-text';
 import * as z from 'zod';
-import { configSchema } from '../config/config-keys.ts';
-import type { SchemaKind } from '../files/schema-kinds.ts';
 import { catalogMeanings, type Meanings, termsMeanings } from './key-meanings.ts';
 
 type JsonSchema = z.core.JSONSchema.BaseSchema;

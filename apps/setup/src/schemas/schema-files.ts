@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { replaceFile } from '../files/replace-file.ts';
-import type { SchemaKind } from '../files/schema-kinds.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import type { SchemaKind } from '@lic/common/src/files/schema-kinds.ts';
 
 /** Where the Debian package and the RPM install the schemas. */
 const installedDirectory = '/usr/share/lic/schemas';

@@ -1,8 +1,8 @@
+import { configSchema } from '@lic/common/src/config/config-keys.ts';
+import type { ServerConfigFile } from '@lic/common/src/config/server-config.ts';
+import { parseYaml } from '@lic/common/src/files/parse-yaml.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { yamlProblem } from '@lic/core/internal/yaml';
-import { configSchema } from '../../config/config-keys.ts';
-import type { ServerConfigFile } from '../../config/server-config.ts';
-import { parseYaml } from '../../files/parse-yaml.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** Reads `--set key=value`, with the value in YAML: configuration keys for every server of the triad. */
 export function parseOverrides(texts: readonly string[]): Partial<ServerConfigFile> {

@@ -1,17 +1,17 @@
 import { chmod } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { hasSharedLog } from '@lic/common/src/config/consensus-config.ts';
+import { parseServerConfig, readServerConfig, type ServerConfigFile } from '@lic/common/src/config/server-config.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { readIdentity } from '@lic/common/src/keys/key-files.ts';
+import { probeWelcome } from '@lic/common/src/remote/probe.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
 import type { License } from '@lic/core';
 import { needsSharedLog } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { checkListening } from '@lic/server/src/check/check-network.ts';
 import { stringify } from 'yaml';
-import { hasSharedLog } from '../../config/consensus-config.ts';
-import { parseServerConfig, readServerConfig, type ServerConfigFile } from '../../config/server-config.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { readIdentity } from '../../keys/key-files.ts';
-import { probeWelcome } from '../../remote/probe.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
-import { checkListening } from '../setup/check-network.ts';
 import type { TermsDraft } from './terms-draft.ts';
 import { chooseLicense, exists, type LicenseChoice, type TriadLicense, triadPaths } from './triad-license.ts';
 

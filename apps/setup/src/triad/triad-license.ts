@@ -1,5 +1,14 @@
 import { access, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { failureCause } from '@lic/common/src/files/failure-cause.ts';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { loadOrMakeIdentity, makeVendorKey, readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { generateLicenseId, issuedNow, readLicenses, readTermsFile } from '@lic/common/src/keys/license-input.ts';
+import { readSigningKey } from '@lic/common/src/keys/signing-key.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { typed } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import {
   canonicalize,
   type License,
@@ -10,15 +19,6 @@ import {
   verifyLicenses,
 } from '@lic/core';
 import { signLicenseWith } from '@lic/core/internal';
-import { failureCause } from '../../files/failure-cause.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { loadOrMakeIdentity, makeVendorKey, readIdentity, readVendorKey } from '../../keys/key-files.ts';
-import { generateLicenseId, issuedNow, readLicenses, readTermsFile } from '../../keys/license-input.ts';
-import { readSigningKey } from '../../keys/signing-key.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { typed } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { sampleTerms } from './sample-terms.ts';
 import { parseJsonText, type TermsDraft, termsDraft } from './terms-draft.ts';
 

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
 import { runtime } from '@lic/runtime';
-import { ownCommand } from '../../system/own-command.ts';
 import type { TriadServer } from './triad-directory.ts';
 
 /** A server's process. */

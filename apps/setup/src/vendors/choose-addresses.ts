@@ -1,9 +1,9 @@
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { type AddressedServer, addressServers, refusePlugInAddress } from '@lic/common/src/config/server-addresses.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { License } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/internal/api';
-import { hostIn, portIn } from '../../config/address.ts';
-import { configuredServers } from '../../config/configured-servers.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AddressedServer, addressServers, refusePlugInAddress } from '../setup/server-addresses.ts';
 
 /** The license's ports are tried first, then those this much higher, and so on. */
 export const portStep = 100;

@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path';
-import { parseServerConfig } from '../../config/server-config.ts';
-import { parseYaml } from '../../files/parse-yaml.ts';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { parseYaml } from '@lic/common/src/files/parse-yaml.ts';
 
 /** The keys that describe the site, and not a vendor's license. */
 const siteKeys: ReadonlySet<string> = new Set([

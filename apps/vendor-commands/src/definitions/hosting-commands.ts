@@ -1,6 +1,6 @@
 import { Argument, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
-import { collect, wholeNumber } from './options.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect, wholeNumber } from '@lic/common/src/command-line/options.ts';
 
 const dataOption = (description: string) =>
   new Option('--data <place>', `${description} (LIC_HOSTING_DATA)`).env('LIC_HOSTING_DATA').makeOptionMandatory();

@@ -1,4 +1,4 @@
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 import { addCustomerCommands } from './office-customer-commands.ts';
 import { addImportCommands } from './office-import-commands.ts';
 import { withOfficeOption } from './office-options.ts';

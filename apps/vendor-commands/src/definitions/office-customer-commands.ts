@@ -1,7 +1,7 @@
 import type { Command } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect } from '@lic/common/src/command-line/options.ts';
 import { secretOption, term, withOfficeOption } from './office-options.ts';
-import { collect } from './options.ts';
 
 const sales = () => import('../office/sales.ts');
 

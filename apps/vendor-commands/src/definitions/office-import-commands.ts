@@ -1,7 +1,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect, ignoreOption, onlyOption } from '@lic/common/src/command-line/options.ts';
 import { secretOption, withOfficeOption } from './office-options.ts';
-import { collect, ignoreOption, onlyOption } from './options.ts';
 
 /** Declares the commands of `lic office` that read and write a file of customers. */
 export function addImportCommands(commands: Command, runs: CommandLine['runs']): void {

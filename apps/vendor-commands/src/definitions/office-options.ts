@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import { date, optionSet } from './options.ts';
+import { date, optionSet } from '@lic/common/src/command-line/options.ts';
 
 /** A number of days, such as `60d`. */
 export function days(text: string): number {

@@ -1,7 +1,7 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect } from '@lic/common/src/command-line/options.ts';
 import { secretOption, withOfficeOption } from './office-options.ts';
-import { collect } from './options.ts';
 
 /** Declares the commands of `lic office` that run the vendor's service, and look after its shop. */
 export function addServiceCommands(commands: Command, runs: CommandLine['runs']): void {

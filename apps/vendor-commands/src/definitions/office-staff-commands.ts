@@ -1,5 +1,5 @@
 import { type Command, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 import { daysOrDate, withOfficeOption } from './office-options.ts';
 
 /** Declares the commands of `lic office` for its catalog and its staff. */

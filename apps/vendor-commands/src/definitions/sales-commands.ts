@@ -1,7 +1,7 @@
 import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { collect, date, withAdminOptions } from '@lic/common/src/command-line/options.ts';
 import { days, daysOrDate, secretOption, term, withOfficeOption } from './office-options.ts';
-import { collect, date, withAdminOptions } from './options.ts';
 
 /** Collects `NAME=QUANTITY`. */
 function quantity(text: string, before: Readonly<Record<string, number>> = {}): Readonly<Record<string, number>> {

@@ -1,7 +1,7 @@
 import { Option } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
 
-const keys = () => import('../licenses/keys.ts');
+const keys = () => import('../signing/keys.ts');
 
 /** Declares the commands that generate a vendor's key, sign licenses, and convert the files of other license servers. */
 export function addSigningCommands({ addCommand, runs }: CommandLine): void {
@@ -25,7 +25,7 @@ export function addSigningCommands({ addCommand, runs }: CommandLine): void {
     .description('convert FlexNet license files to a terms file for `lic sign`')
     .option('-o, --out <terms>', 'the file to write (default: standard output)')
     .option('--json', 'print single-line JSON: the terms, and notes on anything not converted')
-    .action(runs(() => import('../licenses/import-flexnet.ts'), 'importFlexnet'));
+    .action(runs(() => import('../flexnet/import-flexnet.ts'), 'importFlexnet'));
   imports
     .command('flexnet-options <file>')
     .description('convert a FlexNet options file to a policy')
@@ -35,5 +35,5 @@ export function addSigningCommands({ addCommand, runs }: CommandLine): void {
       'the FlexNet license file; used to expand packages, correct the spelling of feature names and find rules that have no effect',
     )
     .option('--json', 'print single-line JSON')
-    .action(runs(() => import('../licenses/import-options.ts'), 'importFlexnetOptions'));
+    .action(runs(() => import('../flexnet/import-options.ts'), 'importFlexnetOptions'));
 }

@@ -1,7 +1,7 @@
 import { InvalidArgumentError } from '@commander-js/extra-typings';
-import type { CommandLine } from './command-line.ts';
+import type { CommandLine } from '@lic/common/src/command-line/command-line.ts';
+import { withAdminOptions } from '@lic/common/src/command-line/options.ts';
 import { withOfficeOption } from './office-options.ts';
-import { withAdminOptions } from './options.ts';
 
 function month(text: string): string {
   if (!/^[2-9]\d{3}-(?:0[1-9]|1[0-2])$/.test(text)) throw new InvalidArgumentError('expected a month, such as 2026-11');

@@ -1,8 +1,8 @@
+import type { FileKind } from '@lic/common/src/files/file-kinds.ts';
+import { readAnyText } from '@lic/common/src/files/read-file.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { otherMakerOf } from '@lic/flexnet';
 import type { DecodedText } from '@lic/text/internal';
-import type { FileKind } from '../../files/file-kinds.ts';
-import { readAnyText } from '../../files/read-file.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** Reads a file to convert. Throws a usage error that names the maker if it belongs to another license manager. */
 export async function readFlexnetFile(path: string, kind: FileKind): Promise<DecodedText> {

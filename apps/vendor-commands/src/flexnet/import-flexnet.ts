@@ -1,15 +1,15 @@
 import { extname } from 'node:path';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { Terms } from '@lic/core';
 import type { ImportedLicense, ImportNote } from '@lic/flexnet';
 import { encodingNotes, groupNotes, importLicense } from '@lic/flexnet';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { pluralForm } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { addSchemaTo } from '../../schemas/schema-files.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { addSchemaTo } from '@lic/setup/src/schemas/schema-files.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 
 /**

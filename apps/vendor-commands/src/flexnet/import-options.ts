@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { plain, print, printError, writeOut } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { encodingNotes, type ImportedLicense, importLicense, importOptions } from '@lic/flexnet';
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { plain, print, printError, writeOut } from '../../output/print.ts';
-import { addSchemaTo } from '../../schemas/schema-files.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { addSchemaTo } from '@lic/setup/src/schemas/schema-files.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 
 /** Options of `lic import flexnet-options`. */

@@ -4,13 +4,13 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
+import { rangesOf } from '@lic/common/src/config/address-ranges.ts';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { socketDefaults } from '@lic/sockets';
 import { tls } from '@lic/transport-tcp';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
-import { rangesOf } from '../../config/address-ranges.ts';
-import { makeCertificate } from '../../keys/certificate.ts';
 import { openHostingService } from './hosting-service.ts';
 
 const trustedProxies = rangesOf('--trusted-proxy', ['127.0.0.1']);

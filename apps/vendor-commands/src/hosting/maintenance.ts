@@ -1,3 +1,6 @@
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { printUnconfirmed } from '@lic/common/src/output/unconfirmed.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { labelSchema } from '@lic/core/internal';
 import {
   type HostingTime,
@@ -9,9 +12,6 @@ import {
 } from '@lic/hosting/internal';
 import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { plain, print, printError } from '../../output/print.ts';
-import { printUnconfirmed } from '../../output/unconfirmed.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { mailboxesAt } from './places.ts';
 
 export interface StorageOptions {

@@ -1,8 +1,8 @@
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type HostingStorage, openDirectoryStorage, openSharedStorage } from '@lic/hosting';
 import { type Inbox, openDirectoryInbox, sharedInbox } from '@lic/hosting/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { mistakeInDirectory } from '@lic/vendor/internal';
-import { usageError } from '../../system/usage-error.ts';
 
 interface StorageOptions {
   readonly runtime: Runtime;

@@ -1,6 +1,6 @@
+import { ownCommand } from '@lic/common/src/system/own-command.ts';
 import type { ReportProcess } from '@lic/hosting/internal';
-import { ReaderProcess, readerThat } from '../../daemon/usage-process.ts';
-import { ownCommand } from '../../system/own-command.ts';
+import { ReaderProcess, readerThat } from '@lic/server/src/daemon/usage-process.ts';
 
 /** Starts a process that reads the usage records of the customers of a hosting process. Each request names its record. */
 export function sharedReaderProcess(): ReportProcess {

@@ -1,6 +1,6 @@
+import { plain, print, printTable } from '@lic/common/src/output/print.ts';
 import { type ListedPool, requestPools } from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
-import { plain, print, printTable } from '../../output/print.ts';
 import type { StorageOptions } from './maintenance.ts';
 import { mailboxesAt } from './places.ts';
 

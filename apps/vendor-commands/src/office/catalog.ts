@@ -1,8 +1,8 @@
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { plain, print, writeOut } from '@lic/common/src/output/print.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { catalogBytesMax } from '@lic/vendor/internal';
-import { readText } from '../../files/read-file.ts';
-import { plain, print, writeOut } from '../../output/print.ts';
-import { asInvoker } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { openStaffApi } from './staff-api.ts';
 

@@ -1,7 +1,7 @@
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { LicError } from '@lic/interfaces';
 import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
-import { plain, print, printError } from '../../output/print.ts';
 import { openStore } from './open-office.ts';
 import { assertNotService } from './staff-api.ts';
 

@@ -1,7 +1,7 @@
+import { plain, print, printError, printTable, visible, writeOut } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
 import { type CallResult, causeInWords, describeMachines, productLines, surplusWarnings } from '@lic/vendor/internal';
-import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { openStaffApi, type StaffApi } from './staff-api.ts';

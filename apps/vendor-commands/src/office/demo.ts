@@ -1,11 +1,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { makeTemporaryDirectory } from '@lic/common/src/system/temporary-directories.ts';
 import { ed25519Scheme } from '@lic/core';
 import { Office } from '@lic/vendor';
 import { type CallContext, consoleCommand, fillDemo, roles, runCall } from '@lic/vendor/internal';
-import { replaceFile } from '../../files/replace-file.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
 /** What somebody needs to try a demo's office. */
 export interface DemoAccess {

@@ -1,8 +1,8 @@
+import { print } from '@lic/common/src/output/print.ts';
+import { printUnconfirmed } from '@lic/common/src/output/unconfirmed.ts';
 import { OfficeDirectory } from '@lic/vendor';
 import { eraseCustomer, previewErasure } from '@lic/vendor/internal';
 import type { ErasureEntry, OfficeStore } from '@lic/vendor/store';
-import { print } from '../../output/print.ts';
-import { printUnconfirmed } from '../../output/unconfirmed.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { assertNotService, openLocalOffice } from './staff-api.ts';
 

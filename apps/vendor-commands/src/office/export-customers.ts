@@ -1,6 +1,6 @@
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { plural } from '@lic/interfaces/internal';
 import { type CustomerRow, exportRows } from '@lic/vendor/internal';
-import { plain, print, printError } from '../../output/print.ts';
 import { writeCustomers } from './customer-file/write-customers.ts';
 import type { SecretOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';

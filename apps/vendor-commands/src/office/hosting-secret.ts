@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { parseHostingSecret } from '@lic/core/internal';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { plain, print } from '../../output/print.ts';
-import { asInvoker } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { SecretOptions } from './open-office.ts';
 import { writeOutput } from './output-file.ts';
 import { openStaffApi } from './staff-api.ts';

@@ -1,3 +1,6 @@
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readBytes, subjectOf } from '@lic/common/src/files/read-file.ts';
+import { print, printError } from '@lic/common/src/output/print.ts';
 import type { RowChoice } from '@lic/http-api/internal';
 import { decodeSheet } from '@lic/http-api/internal';
 import { plural } from '@lic/interfaces/internal';
@@ -11,9 +14,6 @@ import {
   planImport,
   type RowProblem,
 } from '@lic/vendor/internal';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readBytes, subjectOf } from '../../files/read-file.ts';
-import { print, printError } from '../../output/print.ts';
 import { byColumn, valueMapsOf } from './customer-file/columns.ts';
 import type { DateOrder } from './customer-file/last-day.ts';
 import { type CustomerFile, readCustomers } from './customer-file/read-customers.ts';

@@ -1,9 +1,9 @@
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { signerOf } from '@lic/common/src/keys/vendor-signer.ts';
+import { print, printError } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import type { IssuedFile, IssuePlan, Order } from '@lic/vendor';
-import { signerOf } from '../../keys/vendor-signer.ts';
-import { print, printError } from '../../output/print.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { readRequest } from './read-request.ts';

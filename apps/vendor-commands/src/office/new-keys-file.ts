@@ -1,14 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import { join, parse } from 'node:path';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readBytes, subjectOf } from '@lic/common/src/files/read-file.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
 import { decodeSheet } from '@lic/http-api/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { writeSecretFile } from '@lic/runtime/internal/files';
 import { type CsvCell, spreadsheetOf } from '@lic/text/internal/csv';
 import type { NewKey } from '@lic/vendor/internal';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readBytes, subjectOf } from '../../files/read-file.ts';
-import { asInvoker } from '../../system/as-owner.ts';
 
 const header = ['customer', 'name_in_file', 'licensee', 'email', 'old_key', 'new_key', 'issued_at', 'has_ended'];
 const licenseKeys = /\w{5}(?:-\w{5}){4}/g;

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { errorMessage, isLicError } from '@lic/interfaces';
+import { addSchemaTo } from '@lic/setup/src/schemas/schema-files.ts';
 import { Office, OfficeDirectory } from '@lic/vendor';
-import { plain, print, printError } from '../../output/print.ts';
-import { addSchemaTo } from '../../schemas/schema-files.ts';
-import { typedCommand } from '../../system/own-command.ts';
-import { quoted } from '../../system/shell-words.ts';
 import { type OfficeOptions, openOffice, openStore } from './open-office.ts';
 import { assertNotService, openStaffApi } from './staff-api.ts';
 

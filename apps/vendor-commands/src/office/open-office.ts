@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { printError } from '@lic/common/src/output/print.ts';
 import { looksLikeSecret } from '@lic/runtime/internal/files';
 import { Office } from '@lic/vendor';
 import { ignoreOfficeSecrets } from '@lic/vendor/internal';
 import type { OfficeStore } from '@lic/vendor/store';
-import { printError } from '../../output/print.ts';
 import { openDirectory } from './owned-directory.ts';
 
 const misnamedSecretWarning =

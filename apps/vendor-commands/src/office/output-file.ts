@@ -1,14 +1,14 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve, sep } from 'node:path';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { plain } from '@lic/interfaces/internal';
 import { assertKeepsFilesPrivate, type FileAccess, protectSecret } from '@lic/runtime/internal/files';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { replaceFile } from '../../files/replace-file.ts';
-import { asInvoker } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 const beginnings = {
   license: /^\s*\{\s*"lic":/,

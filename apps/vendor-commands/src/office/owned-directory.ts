@@ -1,11 +1,11 @@
 import { existsSync, lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { plain, printError } from '@lic/common/src/output/print.ts';
+import { actAsOwnerOf } from '@lic/common/src/system/as-owner.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { type Logger, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { OfficeDirectory } from '@lic/vendor';
-import { plain, printError } from '../../output/print.ts';
-import { actAsOwnerOf } from '../../system/as-owner.ts';
-import { quoted } from '../../system/shell-words.ts';
 
 /** What commands create in an office. Any other file of root, such as a key, may be there on purpose. */
 const ownNames = ['office.secret', 'journals', 'licenses', 'statements', 'shop', '.lic', '.lic/restores'];

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { plain } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { LicError } from '@lic/interfaces';
 import { type LicenseRequest, parseRequest } from '@lic/vendor';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { plain } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** A field that `lic identity` prints, as a line or in JSON. Each value has a prefix with a colon, unlike prose. */
 const fieldPattern = /\b(key|hostId|address)(?:": ?"|[^\S\n]+)([\w+.-]+:[^\s"]+)/g;

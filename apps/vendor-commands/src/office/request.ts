@@ -1,14 +1,14 @@
+import { requestedAddress } from '@lic/common/src/config/server-addresses.ts';
+import { loadOrMakeIdentity } from '@lic/common/src/keys/key-files.ts';
+import { plain, print, printError, printTable } from '@lic/common/src/output/print.ts';
+import { askStatus, bestReport, connect, tokenMissing } from '@lic/common/src/remote/requests.ts';
+import { resolveAccess, resolveServers, type ServerListOptions } from '@lic/common/src/remote/server-list.ts';
+import { prepareDirectory } from '@lic/common/src/system/services/standard-place.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
 import { licenseServerSchema, licensesInForce } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { formatRequest, type LicenseRequest } from '@lic/vendor';
-import { loadOrMakeIdentity } from '../../keys/key-files.ts';
-import { plain, print, printError, printTable } from '../../output/print.ts';
-import { askStatus, bestReport, connect, tokenMissing } from '../../remote/requests.ts';
-import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
-import { requestedAddress } from '../../site/setup/server-addresses.ts';
-import { prepareDirectory } from '../../system/services/standard-place.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
 
 /** Options of `lic request`. */

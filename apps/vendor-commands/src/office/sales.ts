@@ -1,7 +1,7 @@
+import { signerOf } from '@lic/common/src/keys/vendor-signer.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type CallInput, type CallResult, consoleCommand } from '@lic/vendor/internal';
-import { signerOf } from '../../keys/vendor-signer.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { carryOut, type IssueOptions } from './issue.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';

@@ -1,3 +1,7 @@
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { signerOf } from '@lic/common/src/keys/vendor-signer.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import {
   type CallResult,
   causeInWords,
@@ -7,10 +11,6 @@ import {
   isRecordedPeriod,
   needsQuestion,
 } from '@lic/vendor/internal';
-import { signerOf } from '../../keys/vendor-signer.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
 import { printAdminAccess } from './sales.ts';
 import { openStaffApi } from './staff-api.ts';

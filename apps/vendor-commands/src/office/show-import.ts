@@ -1,6 +1,6 @@
+import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
 import { plural, pluralForm } from '@lic/interfaces/internal';
 import { groupsOf, type ImportPlan, type NewKey, type RowProblem } from '@lic/vendor/internal';
-import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { quotedList } from './customer-file/columns.ts';
 import type { CustomerFile } from './customer-file/read-customers.ts';
 
@@ -25,7 +25,7 @@ export function showImport(plan: ImportPlan, { ignoredColumns, exclusions }: Cus
 export function importInJson(
   { sales, existing, problems, warnings }: ImportPlan,
   { ignoredColumns, excluded, exclusions }: CustomerFile,
-) {
+): object {
   return {
     sales: sales.map((sale) => ({ ...saleInJson(sale), isExpired: sale.isExpired })),
     existing: existing.map(saleInJson),

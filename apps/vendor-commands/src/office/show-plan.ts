@@ -1,6 +1,6 @@
+import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
 import type { IssuePlan } from '@lic/vendor';
 import { describePlan } from '@lic/vendor/internal';
-import { plain, print, printError, printTable, style } from '../../output/print.ts';
 
 /** Prints a plan: the servers, and the products, desktops and timelines before and after. Equal timelines share a block. */
 export function showPlan(plan: IssuePlan): void {

@@ -1,4 +1,9 @@
 import { checkedVendorUrl, postToVendor } from '@lic/client/internal';
+import { printError } from '@lic/common/src/output/print.ts';
+import { officeTooOld } from '@lic/common/src/remote/office-release.ts';
+import { resolveProxy } from '@lic/common/src/remote/server-list.ts';
+import { userName } from '@lic/common/src/system/own-user.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { LicenseSigner } from '@lic/core';
 import { pastedSecret } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -13,11 +18,6 @@ import {
   runCall,
   shownSecretPath,
 } from '@lic/vendor/internal';
-import { printError } from '../../output/print.ts';
-import { officeTooOld } from '../../remote/office-release.ts';
-import { resolveProxy } from '../../remote/server-list.ts';
-import { userName } from '../../system/own-user.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { openOffice, type SecretOptions } from './open-office.ts';
 
 /** A call may wait a minute for the office's lock. The list of 50 000 customers has about 20 MB. */

@@ -1,12 +1,12 @@
+import { isConfidentialUrl, signInSchema } from '@lic/common/src/config/sign-in-config.ts';
+import { plain } from '@lic/common/src/output/print.ts';
+import { asInvoker } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { inWords } from '@lic/core/internal';
+import { readProvider } from '@lic/server/src/daemon/read-sign-in.ts';
 import { roles } from '@lic/vendor/internal';
 import type { StaffSignInOptions } from '@lic/vendor/service';
 import * as z from 'zod';
-import { isConfidentialUrl, signInSchema } from '../../config/sign-in-config.ts';
-import { readProvider } from '../../daemon/read-sign-in.ts';
-import { plain } from '../../output/print.ts';
-import { asInvoker } from '../../system/as-owner.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** The options of `lic office serve` that correspond to the servers' key `signIn`. */
 export interface SignInFlags {

@@ -1,5 +1,5 @@
+import { plain, print, printError, printTable } from '@lic/common/src/output/print.ts';
 import type { Role } from '@lic/vendor/internal';
-import { plain, print, printError, printTable } from '../../output/print.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { openStaffApi } from './staff-api.ts';
 

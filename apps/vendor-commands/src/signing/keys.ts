@@ -1,15 +1,15 @@
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { isKeyFile, makeVendorKey, neverOverwritten, presentVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { generateLicenseId, issuedNow, readTermsFile } from '@lic/common/src/keys/license-input.ts';
+import { newPassphrase } from '@lic/common/src/keys/passphrase.ts';
+import { type SignerOptions, signerOf } from '@lic/common/src/keys/vendor-signer.ts';
+import { standaloneText } from '@lic/common/src/output/license-kind.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { licenseHash, parseLicense, parseTerms } from '@lic/core';
 import { needsSharedLog, sharedAddresses, signLicenseWith } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { ignoreInClones } from '@lic/runtime/internal/files';
-import { replaceFile } from '../../files/replace-file.ts';
-import { isKeyFile, makeVendorKey, neverOverwritten, presentVendorKey } from '../../keys/key-files.ts';
-import { generateLicenseId, issuedNow, readTermsFile } from '../../keys/license-input.ts';
-import { newPassphrase } from '../../keys/passphrase.ts';
-import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
-import { standaloneText } from '../../output/license-kind.ts';
-import { plain, print, printError } from '../../output/print.ts';
 import { signWarnings } from './sign-warnings.ts';
 
 /** `lic keygen -o DIR`: generates a vendor's key pair. */

@@ -1,7 +1,7 @@
+import { readLicenseText } from '@lic/common/src/files/read-file.ts';
 import { featureEndMs, type License, parseLicense, splitLicenses, type Terms } from '@lic/core';
 import { endText } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { readLicenseText } from '../../files/read-file.ts';
 
 /** Features or licenses that one warning names; the others are counted. */
 const namedMax = 5;

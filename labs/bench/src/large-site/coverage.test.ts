@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { commandEffects } from '@lic/server/src/cli/definitions/command-effects.ts';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { commandEffects } from '@lic/command/src/command-effects.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { askHttp } from '@lic/support/http-client';
 import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';

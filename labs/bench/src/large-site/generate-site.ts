@@ -7,9 +7,9 @@ import { adminKeyOf, defaultSettings, encodeBase64url, ledgerVersions, policyCom
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { dayMs, minuteMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { RecordWriter } from '@lic/server/src/site/demo/record-writer.ts';
-import { SimulatedTriad } from '@lic/server/src/site/demo/simulated-triad.ts';
 import { actionDetails, formFromLedger } from '@lic/server-app/internal';
+import { RecordWriter } from '@lic/setup/src/demo/record-writer.ts';
+import { SimulatedTriad } from '@lic/setup/src/demo/simulated-triad.ts';
 import { writeTriadLicense } from '@lic/support/triad-license';
 import { serverNames } from '@lic/support/triad-under-test';
 import { writeInputFiles } from './input-files.ts';

@@ -1,6 +1,6 @@
 import { dayMs, hourMs } from '@lic/interfaces/internal';
-import type { Job } from '@lic/server/src/site/demo/demands.ts';
-import type { SimulatedTriad } from '@lic/server/src/site/demo/simulated-triad.ts';
+import type { Job } from '@lic/setup/src/demo/demands.ts';
+import type { SimulatedTriad } from '@lic/setup/src/demo/simulated-triad.ts';
 import { seededRandom } from '@lic/testkit/internal';
 import type { SiteSize } from './site-size.ts';
 import { featureName, hostName, plainFeatures, scarceSeats, special, userName } from './site-terms.ts';

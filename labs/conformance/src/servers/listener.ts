@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createSecureContext, TLSSocket } from 'node:tls';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 
 /** A port on loopback. */
 export interface Listener extends AsyncDisposable {

@@ -1,7 +1,7 @@
 // Real `lic serve` processes that check each other's certificates, which an issuing CA has signed.
 import { writeFile } from 'node:fs/promises';
-import { lic } from '@lic/server/src/testing/lic.ts';
-import { issue, type TestCertificate } from '@lic/server/src/testing/test-certificates.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
+import { issue, type TestCertificate } from '@lic/common/src/testing/test-certificates.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';

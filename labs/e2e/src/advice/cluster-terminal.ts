@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
+import { lic, type Printed } from '@lic/command/src/testing/lic.ts';
 import { type Connection, type Frame, type Listener, silentLogger, type Transport } from '@lic/interfaces';
 import { decodeServerMessage } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { lic, type Printed } from '@lic/server/src/testing/lic.ts';
 import { type Cluster, type ClusterServer, vendor } from '@lic/simulator';
 import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

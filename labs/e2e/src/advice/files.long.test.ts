@@ -1,8 +1,8 @@
 // The advice that names a server's own files, with real `lic serve` processes.
 import { copyFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { startWebhook } from '@lic/server/src/testing/alert-receivers.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { slowProfile } from '@lic/support/patient-profile';
 import { sh } from '@lic/support/shell';
 import { startSlapd, whyNoSlapd } from '@lic/support/slapd';

@@ -1,5 +1,5 @@
+import type { Printed } from '@lic/command/src/testing/lic.ts';
 import type { NoticeCode } from '@lic/protocol';
-import type { Printed } from '@lic/server/src/testing/lic.ts';
 import { expect } from 'vitest';
 
 /** An administrator's terminal at a triad. */

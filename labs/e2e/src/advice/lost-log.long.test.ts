@@ -1,7 +1,7 @@
 // The advice for a log whose files are gone, with real `lic serve` processes.
 import { cp, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { afterEach, beforeEach, expect, it } from 'vitest';

@@ -1,10 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type Client, createClient } from '@lic/client';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { ed25519Scheme, parseLicense, parseTerms, signLicense } from '@lic/core';
 import type { Site } from '@lic/protocol/api';
 import { siteSchema } from '@lic/protocol/internal/api';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { LicProcess } from '@lic/support/lic-process';
 import { type Outcome, runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { usageSchema } from '@lic/protocol/internal/api';
-import { unusedFeatures } from '@lic/server/src/site/demo/features.ts';
+import { unusedFeatures } from '@lic/setup/src/demo/features.ts';
 import { needsChromium } from '@lic/support/chromium';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

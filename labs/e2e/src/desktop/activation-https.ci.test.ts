@@ -4,7 +4,7 @@ import { createServer, type RequestListener } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { connect } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { execFileAsync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';
 import { expect, it, vi } from 'vitest';

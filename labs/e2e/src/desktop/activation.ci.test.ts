@@ -2,10 +2,10 @@
 import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { ed25519Scheme } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
 import { httpProxy } from '@lic/transport-tcp';

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { errorCode } from '@lic/interfaces';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { spawnSync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';

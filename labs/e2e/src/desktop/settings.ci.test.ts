@@ -1,12 +1,12 @@
 import { dirname } from 'node:path';
 import { createClient } from '@lic/client';
 import { fileBorrowStore, serversFrom } from '@lic/client/node';
+import { lic } from '@lic/command/src/testing/lic.ts';
+import { seatClient } from '@lic/common/src/remote/seat-client.ts';
 import { ed25519Scheme } from '@lic/core';
 import { errorCode, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { seatClient } from '@lic/server/src/remote/seat-client.ts';
 import { startTestServer } from '@lic/server/src/test-server/start-test-server.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, expect, it, vi } from 'vitest';
 import { desktop, sign, vendor } from './desktop.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildMsMax, installCommands } from './artifacts.ts';

@@ -1,7 +1,7 @@
 // Installs by npm into empty directories, which share nothing with the checkout.
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { inTool } from '@lic/support/cache';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';

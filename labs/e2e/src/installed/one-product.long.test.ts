@@ -3,7 +3,7 @@
 // it ever lost the seat.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { RunningProcess } from '@lic/support/lic-process';
 import { RunningProduct } from '@lic/support/running-product';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { missingForJava } from '@lic/support/java-build';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,9 +1,9 @@
 import { once } from 'node:events';
 import { rm, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
+import { commandSigner } from '@lic/common/src/keys/signer-command.ts';
+import { issue } from '@lic/common/src/testing/test-certificates.ts';
 import { ed25519Scheme, keyIdOf } from '@lic/core';
-import { commandSigner } from '@lic/server/src/keys/signer-command.ts';
-import { issue } from '@lic/server/src/testing/test-certificates.ts';
 import { Shop } from '@lic/vendor';
 import { expect, it } from 'vitest';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { readServerConfig } from '@lic/server/src/config/server-config.ts';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { inTool } from '@lic/support/cache';
 import { execFileSync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';

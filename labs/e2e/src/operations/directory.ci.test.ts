@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
-import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
+import { readBackup } from '@lic/server/src/backup/read-backup.ts';
 import { needsChromium } from '@lic/support/chromium';
 import { slowProfileSetting } from '@lic/support/patient-profile';
 import { runLic } from '@lic/support/run-lic';

@@ -1,4 +1,4 @@
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
 import { builtImage, whyNoImage, withBuildah } from './image.ts';

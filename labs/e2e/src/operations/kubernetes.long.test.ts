@@ -1,7 +1,8 @@
 // The tests are the steps of one story on one cluster, so each needs those before it.
+
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import type { StatusReport } from '@lic/protocol';
 import { statusReportSchema } from '@lic/protocol/internal';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
 import type { RunningProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { buildMsMax, repository } from '../installed/artifacts.ts';

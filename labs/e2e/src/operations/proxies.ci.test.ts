@@ -1,11 +1,11 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { createClient } from '@lic/client';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { runtime } from '@lic/runtime';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import type { Tunnel } from '@lic/sockets/node';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';

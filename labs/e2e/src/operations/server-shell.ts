@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { Printed } from '@lic/server/src/testing/lic.ts';
+import type { Printed } from '@lic/command/src/testing/lic.ts';
 import { execFile } from '@lic/support/children';
 import { licCommand } from '@lic/support/lic-process';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';

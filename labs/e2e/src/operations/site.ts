@@ -1,5 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { NetworkLab } from '@lic/support/network-lab';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

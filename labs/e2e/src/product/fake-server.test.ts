@@ -1,11 +1,11 @@
 // What is particular to the JavaScript client. The conformance suite has the attempts that all clients resist.
 import { type BorrowStore, type Client, createClient, openBorrow, openLicense, type Revoked } from '@lic/client';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { type LicenseFeature, signLicense } from '@lic/core';
 import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
 import { dayMs } from '@lic/interfaces/internal';
 import type { WireGrant } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { FakeServer, type FakeServerOptions, vendor } from '@lic/support/fake-server';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { tcp, tls } from '@lic/transport-tcp';

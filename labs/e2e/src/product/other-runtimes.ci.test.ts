@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { inTool } from '@lic/support/cache';
 import { RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,13 +1,13 @@
 // The office is reached only through public exports, commands and HTTP, which stay whatever becomes of its files.
 import { readFile, writeFile } from 'node:fs/promises';
 import { createClient } from '@lic/client';
+import { lic } from '@lic/command/src/testing/lic.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
 import { keyIdOf } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { dayMs, hourMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { readServerConfig } from '@lic/server/src/config/server-config.ts';
 import { composeServer } from '@lic/server/src/daemon/serve.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { checkUsage } from '@lic/core';
 import { ledgerVersions } from '@lic/core/internal';
-import { prepareTriadDirectory } from '@lic/server/src/site/triad/triad-directory.ts';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess } from '@lic/support/lic-process';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import type { Client } from '@lic/client';
-import type { ServerConfigFile } from '@lic/server/src/config/server-config.ts';
+import type { ServerConfigFile } from '@lic/common/src/config/server-config.ts';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';

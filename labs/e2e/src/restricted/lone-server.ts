@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
-import { prepareTriadDirectory } from '@lic/server/src/site/triad/triad-directory.ts';
-import { lic as licInProcess } from '@lic/server/src/testing/lic.ts';
+import { lic as licInProcess } from '@lic/command/src/testing/lic.ts';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';

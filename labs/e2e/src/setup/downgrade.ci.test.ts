@@ -1,15 +1,15 @@
 // A subscriber's servers after a downgrade in mid-period. A real office issues the files, and is gone once they are
 // saved. The servers are real too, and run on virtual time.
 import { writeFile } from 'node:fs/promises';
+import { askAdmin } from '@lic/common/src/remote/requests.ts';
 import { silentLogger } from '@lic/interfaces';
 import { hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { changeBy, PulledLicense } from '@lic/server/src/daemon/pulled-license.ts';
-import { askAdmin } from '@lic/server/src/remote/requests.ts';
-import { dueTimeMs } from '@lic/server/src/site/by-key/due-time.ts';
-import { tryToLoad } from '@lic/server/src/site/by-key/load-unattended.ts';
+import { dueTimeMs } from '@lic/setup/src/by-key/due-time.ts';
+import { tryToLoad } from '@lic/setup/src/by-key/load-unattended.ts';
 import { Cluster, type ClusterServer, vendor } from '@lic/simulator';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, type Order, Sales } from '@lic/vendor';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { callVendor } from '@lic/server/src/site/by-key/vendor-calls.ts';
+import { callVendor } from '@lic/setup/src/by-key/vendor-calls.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';

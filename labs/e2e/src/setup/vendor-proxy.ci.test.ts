@@ -3,7 +3,7 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { connect } from 'node:net';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { makeVendorKey } from '@lic/server/src/keys/key-files.ts';
+import { makeVendorKey } from '@lic/common/src/keys/key-files.ts';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { certificatePath, loadOrMakeCertificate } from '@lic/server/src/keys/certificate.ts';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
+import { certificatePath, loadOrMakeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { needsChromium } from '@lic/support/chromium';
 import { freeBasePort } from '@lic/support/free-ports';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import type { ServerConfigFile } from '@lic/server/src/config/server-config.ts';
+import type { ServerConfigFile } from '@lic/common/src/config/server-config.ts';
 import { type Configuration, Provider } from 'oidc-provider';
 import type { Page } from 'playwright-core';
 

@@ -2,7 +2,7 @@
 // job to start without its seats uses `beforeProlog`, and never stops the loop or edits a reservation.
 import { mkdir, writeFile } from 'node:fs/promises';
 import { createClient } from '@lic/client';
-import { quoted } from '@lic/server/src/system/shell-words.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 import { asUser } from './slurm-cluster.ts';

@@ -1,5 +1,5 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { quoted } from '@lic/server/src/system/shell-words.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { execFileAsync, spawnSync } from '@lic/support/children';
 import { asDaemon } from '@lic/support/daemon';
 import { RunningProcess } from '@lic/support/lic-process';

@@ -1,5 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
-import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
+import { InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { slowProfile } from '@lic/support/patient-profile';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, beforeEach, expect } from 'vitest';

@@ -3,7 +3,7 @@ import { chmod, cp, mkdir, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { quoted } from '@lic/server/src/system/shell-words.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { inTool } from '@lic/support/cache';
 import { licCommand } from '@lic/support/lic-process';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { type ClientOptions, createClient, isDenialError } from '@lic/client';
-import { transportsWith } from '@lic/server/src/remote/server-list.ts';
+import { transportsWith } from '@lic/common/src/remote/server-list.ts';
 import type { TriadUnderTest } from '@lic/support/triad-under-test';
 import { sleep } from '@lic/support/waiting';
 import { expect } from 'vitest';

@@ -1,6 +1,6 @@
 // Real servers whose syncs `strace` delays. After fast syncs a server syncs on its event loop, so the first slow one freezes it.
 import { spawn } from 'node:child_process';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { spawnSync } from '@lic/support/children';
 import { licCommand } from '@lic/support/lic-process';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

@@ -1,6 +1,6 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { productVersion } from '@lic/server/src/system/product-version.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { lic } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';

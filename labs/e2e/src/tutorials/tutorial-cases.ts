@@ -1,5 +1,5 @@
 import { appendFile, readFile, rm, symlink, writeFile } from 'node:fs/promises';
-import { parseYaml } from '@lic/server/src/files/parse-yaml.ts';
+import { parseYaml } from '@lic/common/src/files/parse-yaml.ts';
 import { excerptPattern } from '@lic/support/console-blocks';
 import { askHttp } from '@lic/support/http-client';
 import { sh } from '@lic/support/shell';

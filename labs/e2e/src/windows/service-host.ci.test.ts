@@ -3,7 +3,7 @@
 
 import { appendFile, copyFile, mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { jsonError } from '@lic/server/src/output/json-error.ts';
+import { jsonError } from '@lic/common/src/output/json-error.ts';
 import { needs } from '@lic/support/built-once';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';

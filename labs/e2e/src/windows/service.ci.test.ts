@@ -15,9 +15,9 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { connectTo, createClient } from '@lic/client';
+import { serviceSid } from '@lic/common/src/system/services/windows/permissions.ts';
+import { parseSecurity } from '@lic/common/src/system/services/windows/service-host.ts';
 import { declareFirstStart } from '@lic/server/src/daemon/first-start.ts';
-import { serviceSid } from '@lic/server/src/system/services/windows/permissions.ts';
-import { parseSecurity } from '@lic/server/src/system/services/windows/service-host.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { patientProfile } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

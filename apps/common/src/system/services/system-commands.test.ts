@@ -20,7 +20,7 @@ function sourcesIn(directory: string): string[] {
 
 it("leaves systemd's commands and sudo to the service managers", () => {
   const sources = ['apps', 'packages'].flatMap((name) => sourcesIn(join(root, name)));
-  expect(sources).toContain(join(root, 'apps/server/src/cli/servers/setup.ts'));
+  expect(sources).toContain(join(root, 'apps/setup/src/cli/setup.ts'));
   const mentions = sources.flatMap((path) =>
     readFileSync(path, 'utf8')
       .split('\n')

@@ -1,19 +1,19 @@
 import { rm } from 'node:fs/promises';
 import type { AdminResult } from '@lic/client';
+import { isRegularFile, writeNew } from '@lic/common/src/keys/key-files.ts';
+import { print } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, type Ask, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
+import { isOutcomeUnknown } from '@lic/common/src/remote/requests.ts';
+import { readToken } from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { AdminRole } from '@lic/core';
 import { adminKeyOf, adminNamePattern } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { isRegularFile, writeNew } from '../../keys/key-files.ts';
-import { print } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { isOutcomeUnknown } from '../../remote/requests.ts';
-import { readToken } from '../../remote/server-list.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { quoted } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, type Ask, administering, printAnswer } from './admin.ts';
 import { readGivenSecret } from './given-secret.ts';
 import { isSameValidity, validityOf } from './validity.ts';
 

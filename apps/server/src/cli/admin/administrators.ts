@@ -1,6 +1,6 @@
-import { plain, print, printTable, style } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { type AdminOptions, admin } from './admin.ts';
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, admin } from '@lic/common/src/remote/admin.ts';
 
 interface AdministratorFacts {
   readonly name: string;

@@ -1,6 +1,6 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, administering } from '@lic/common/src/remote/admin.ts';
 import { verbResults } from '@lic/protocol/internal/api';
-import { plain, print, printTable, style } from '../../output/print.ts';
-import { type AdminOptions, administering } from './admin.ts';
 
 /** `lic alerts test`: exit code 1 unless every server has reached each of its receivers. */
 export function testAlerts(options: AdminOptions): Promise<number> {

@@ -1,6 +1,6 @@
+import type { Ask } from '@lic/common/src/remote/admin.ts';
 import { LicError } from '@lic/interfaces';
 import { expect, it, vi } from 'vitest';
-import type { Ask } from './admin.ts';
 import { allSeats } from './all-seats.ts';
 
 const seats = [{ feature: 'cad', version: '1', user: 'ann', since: '2026-06-01T00:00:00.000Z' }];

@@ -1,7 +1,7 @@
+import type { Ask } from '@lic/common/src/remote/admin.ts';
+import { isUnknownField } from '@lic/common/src/remote/requests.ts';
 import { isLicError } from '@lic/interfaces';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
-import { isUnknownField } from '../../remote/requests.ts';
-import type { Ask } from './admin.ts';
 
 interface SeatsAnswer {
   readonly message: string;

@@ -1,11 +1,11 @@
-import { readServerConfig } from '../../config/server-config.ts';
-import { plain, print, printError } from '../../output/print.ts';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { backupFacts, outcomeOf, printBackup, serversToCompare, warnOfDamage } from '../../site/backup/read-backup.ts';
-import { addStoppedServer } from '../../site/backup/stopped-triad.ts';
-import { takeBackup } from '../../site/backup/take-backup.ts';
-import { usageError } from '../../system/usage-error.ts';
-import type { AdminOptions } from './admin.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { plain, print, printError } from '@lic/common/src/output/print.ts';
+import type { AdminOptions } from '@lic/common/src/remote/admin.ts';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
+import { backupFacts, outcomeOf, printBackup, serversToCompare, warnOfDamage } from '../../backup/read-backup.ts';
+import { addStoppedServer } from '../../backup/stopped-triad.ts';
+import { takeBackup } from '../../backup/take-backup.ts';
 
 /** Options of `lic backup`. */
 export type BackupOptions = AdminOptions & { readonly stopped?: boolean; readonly config?: string };

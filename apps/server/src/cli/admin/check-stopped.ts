@@ -1,6 +1,6 @@
+import { probeWelcome, stalledText } from '@lic/common/src/remote/probe.ts';
+import type { StatusAnswer } from '@lic/common/src/remote/requests.ts';
 import { LicError } from '@lic/interfaces';
-import { probeWelcome, stalledText } from '../../remote/probe.ts';
-import type { StatusAnswer } from '../../remote/requests.ts';
 import type { SilentServers } from './stay-stopped.ts';
 
 /**

@@ -1,9 +1,9 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, administering } from '@lic/common/src/remote/admin.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { parseBySchema } from '@lic/core/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
-import { plain, print, printTable, style } from '../../output/print.ts';
-import { quoted } from '../../system/shell-words.ts';
-import { type AdminOptions, administering } from './admin.ts';
 
 type Report = VerbResult<'directoryShow'>;
 

@@ -1,4 +1,13 @@
 import { hostname } from 'node:os';
+import { type CountOptions, featureCounts } from '@lic/common/src/command-line/feature-counts.ts';
+import { type SeatOptions, seatsAskedFor } from '@lic/common/src/command-line/seat-options.ts';
+import { denialLines } from '@lic/common/src/output/denial.ts';
+import { plain, print, style } from '@lic/common/src/output/print.ts';
+import type { AdminOptions, Ask } from '@lic/common/src/remote/admin.ts';
+import { askAdmin } from '@lic/common/src/remote/requests.ts';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { userName } from '@lic/common/src/system/own-user.ts';
+import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import type { DenialCode, DenialCodeEntry } from '@lic/core';
 import { denialCodes, parseBySchema } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
@@ -7,15 +16,6 @@ import type { WireDenial } from '@lic/protocol';
 import { denialSchema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
-import { type CountOptions, featureCounts } from '../../jobs/seats/feature-counts.ts';
-import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
-import { denialLines } from '../../output/denial.ts';
-import { plain, print, style } from '../../output/print.ts';
-import { askAdmin } from '../../remote/requests.ts';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { userName } from '../../system/own-user.ts';
-import { usageErrorCodes } from '../../system/usage-error.ts';
-import type { AdminOptions, Ask } from './admin.ts';
 
 /** Options of `lic explain`. */
 export interface ExplainOptions extends AdminOptions, SeatOptions, CountOptions {

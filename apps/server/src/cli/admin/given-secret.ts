@@ -1,6 +1,6 @@
-import { isKeyText } from '../../keys/key-text.ts';
-import { readToken } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { isKeyText } from '@lic/common/src/keys/key-text.ts';
+import { readToken } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 
 /** Limits of a secret that lic has not generated. Every viewer sees its public key, and can test guesses offline. */
 const secretLimits = { charsMin: 32, charsMax: 256, distinctCharsMin: 8 } as const;

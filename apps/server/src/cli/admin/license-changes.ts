@@ -1,13 +1,13 @@
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { readLicenses } from '@lic/common/src/keys/license-input.ts';
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, type Ask, administering } from '@lic/common/src/remote/admin.ts';
+import { typed } from '@lic/common/src/system/shell-words.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { licenseLimits } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import { plural } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
-import { readLicenses } from '../../keys/license-input.ts';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { typed } from '../../system/shell-words.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, type Ask, administering } from './admin.ts';
 import { listText, namedFeaturesMax, type Preview, previewSchema, showPreview } from './license-preview.ts';
 
 /** Options of `lic reload`, `lic license add` and `lic license remove`. */

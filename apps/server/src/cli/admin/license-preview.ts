@@ -1,7 +1,7 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
 import { plural } from '@lic/interfaces/internal';
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/internal/api';
 import * as z from 'zod';
-import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The number of features named in one list. `--json` lists all. */
 export const namedFeaturesMax = 10;

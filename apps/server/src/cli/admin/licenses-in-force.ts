@@ -1,15 +1,15 @@
 import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { makeDirectory } from '@lic/common/src/files/make-directory.ts';
+import { plain, print, printError, printTable, writeOut } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, administering } from '@lic/common/src/remote/admin.ts';
+import { askLicenses, type LicensesOfServer } from '@lic/common/src/remote/licenses-in-force.ts';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { describeTimeline, joinLicenses, seatTimelines } from '@lic/core';
 import { endText, type LicenseSummary, startText, summarizeLicenses } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { makeDirectory } from '../../files/make-directory.ts';
-import { plain, print, printError, printTable, writeOut } from '../../output/print.ts';
-import { askLicenses, type LicensesOfServer } from '../../remote/licenses-in-force.ts';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, administering } from './admin.ts';
 
 type Files = LicensesOfServer['files'];
 

@@ -1,8 +1,8 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, admin, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { plain, print, printTable, style } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, admin, administering, printAnswer } from './admin.ts';
 import { allSeats } from './all-seats.ts';
 
 /** Options of `lic name`. */

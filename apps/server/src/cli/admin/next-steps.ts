@@ -1,5 +1,5 @@
+import { plain, print } from '@lic/common/src/output/print.ts';
 import { nextStepSchema, stepLines } from '@lic/protocol/internal';
-import { plain, print } from '../../output/print.ts';
 
 type Result = Readonly<Record<string, unknown>>;
 

@@ -1,16 +1,16 @@
 import type { AdminResult } from '@lic/client';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { withoutSchemaEntry } from '@lic/common/src/files/schema-entry.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, type Ask, admin, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { ledgerLimits } from '@lic/core/internal';
 import { plainYaml } from '@lic/core/internal/yaml';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { protocolLimits } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
-import { withoutSchemaEntry } from '../../files/schema-entry.ts';
-import { plain, print } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
 
 /** The identity of the client whose access is explained. */
 export type ExplainPolicyOptions = AdminOptions & {

@@ -1,9 +1,9 @@
+import { askAdmin, bestReport, type StatusAnswer } from '@lic/common/src/remote/requests.ts';
+import { resolveAccess, type ServerListOptions } from '@lic/common/src/remote/server-list.ts';
 import { parseLicense, splitLicenses } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
-import { askAdmin, bestReport, type StatusAnswer } from '../../remote/requests.ts';
-import { resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
 
 type Server = StatusReport['servers'][number];
 

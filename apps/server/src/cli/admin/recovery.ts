@@ -1,12 +1,19 @@
 import type { AdminResult } from '@lic/client';
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import {
+  type AdminOptions,
+  type Ask,
+  admin,
+  administer,
+  administering,
+  printAnswer,
+} from '@lic/common/src/remote/admin.ts';
+import { askStatus, bestReport, describeFailure, type StatusAnswer } from '@lic/common/src/remote/requests.ts';
+import { type KnownServer, resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type AdminRequest, type StatusReport, troubleCodeOf } from '@lic/protocol';
 import { soleSurvivor } from '@lic/protocol/internal';
 import { verbResults } from '@lic/protocol/internal/api';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
-import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, type Ask, admin, administer, administering, printAnswer } from './admin.ts';
 import { checkStopped } from './check-stopped.ts';
 import { printNextSteps } from './next-steps.ts';
 import {

@@ -1,9 +1,9 @@
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, administer, administering, reportingRefusals } from '@lic/common/src/remote/admin.ts';
+import { connect, describeFailure } from '@lic/common/src/remote/requests.ts';
+import { type KnownServer, resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { LicError } from '@lic/interfaces';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { connect, describeFailure } from '../../remote/requests.ts';
-import { type KnownServer, resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, administer, administering, reportingRefusals } from './admin.ts';
 import { nextStepLines, printNextSteps } from './next-steps.ts';
 
 /** Options of `lic repair`. */

@@ -1,6 +1,6 @@
-import type { ServerListOptions } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { admin } from './admin.ts';
+import { admin } from '@lic/common/src/remote/admin.ts';
+import type { ServerListOptions } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 
 /** Options of `lic remove`. */
 export interface RemoveOptions extends ServerListOptions {

@@ -1,19 +1,19 @@
 import { dirname } from 'node:path';
+import { hasSharedLog } from '@lic/common/src/config/consensus-config.ts';
+import { usageDirectory } from '@lic/common/src/config/data-paths.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { prepareDirectory, serviceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { runtime } from '@lic/runtime';
-import { hasSharedLog } from '../../config/consensus-config.ts';
-import { usageDirectory } from '../../config/data-paths.ts';
-import { readServerConfig } from '../../config/server-config.ts';
+import { consequencesHeading, consequencesOf } from '../../backup/consequences.ts';
+import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
+import { planRestore } from '../../backup/plan-restore.ts';
+import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
+import { rollbackAfterRestore } from '../../backup/restore-rollback.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { consequencesHeading, consequencesOf } from '../../site/backup/consequences.ts';
-import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
-import { planRestore } from '../../site/backup/plan-restore.ts';
-import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
-import { rollbackAfterRestore } from '../../site/backup/restore-rollback.ts';
-import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
-import { startCommand } from '../../site/setup/start-command.ts';
-import { prepareDirectory, serviceOf } from '../../system/services/standard-place.ts';
-import { usageError } from '../../system/usage-error.ts';
+import { withOtherMachineAdvice } from '../../site/other-machine.ts';
+import { startCommand } from '../../site/start-command.ts';
 import { newInstanceAdvice, printWarning, sharedLogAdvice } from './stay-stopped.ts';
 
 /** Options of `lic restore`. */

@@ -1,5 +1,5 @@
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { expect, it } from 'vitest';
-import { printedBy } from '../../testing/printed.ts';
 import { newInstanceAdvice, printWarning, type SilentServers } from './stay-stopped.ts';
 
 async function printed(servers: Omit<SilentServers, 'founder'>): Promise<string> {

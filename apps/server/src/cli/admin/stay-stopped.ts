@@ -1,8 +1,8 @@
+import { plain, printError } from '@lic/common/src/output/print.ts';
+import { firstService } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
 import type { NextStep } from '@lic/protocol/internal';
 import { afterNewInstance, type NewInstance, nextSteps, stepLines } from '@lic/protocol/internal';
-import { plain, printError } from '../../output/print.ts';
-import { firstService } from '../../system/services/standard-place.ts';
-import { services } from '../../system/services/this-system.ts';
 
 /** The servers that a new instance of the triad begins without. */
 export interface SilentServers extends NewInstance {

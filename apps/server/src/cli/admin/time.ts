@@ -1,7 +1,7 @@
+import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, admin, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { verbResults } from '@lic/protocol/internal/api';
-import { plain, print, printError, printTable, style } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, admin, administering, printAnswer } from './admin.ts';
 
 type TimeOptions = AdminOptions & { readonly yes?: boolean };
 

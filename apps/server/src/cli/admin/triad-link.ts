@@ -1,12 +1,12 @@
 import type { AdminResult, ServerConnection } from '@lic/client';
+import { askAdmin, connect, unwrapped } from '@lic/common/src/remote/requests.ts';
+import type { Access, KnownServer } from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
 import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { errorCodes, isPublicVerb, isQuery } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
-import { askAdmin, connect, unwrapped } from '../../remote/requests.ts';
-import type { Access, KnownServer } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
 
 /** After this long without an answer, the next server is tried. Queries that read the usage record get more time. */
 const quickMs = 3_000;

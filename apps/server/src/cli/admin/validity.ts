@@ -1,7 +1,7 @@
+import { parseDurationMs } from '@lic/common/src/config/duration.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { protocolLimits } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { parseDurationMs } from '../../config/duration.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** How far two readings of the time may differ, before a repeated `--expires` counts as another one. */
 const clockSlackMs = 60_000;

@@ -1,10 +1,10 @@
+import { plain, print, style } from '@lic/common/src/output/print.ts';
+import type { AdminOptions } from '@lic/common/src/remote/admin.ts';
+import { hostedSeatsOf, resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { consoleFiles } from '@lic/console';
 import { httpApi } from '@lic/http-api';
-import { plain, print, style } from '../../output/print.ts';
-import { hostedSeatsOf, resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { productVersion } from '../../system/product-version.ts';
-import type { AdminOptions } from '../admin/admin.ts';
 import { TriadLink } from '../admin/triad-link.ts';
 import { serveLocally } from './local-console.ts';
 import { openBrowser } from './open-browser.ts';

@@ -1,23 +1,23 @@
 import { checkedVendorUrl, keyVariable, ProxyFallbackDialer } from '@lic/client/internal';
-import { hasPersonalKey, parseBySchema, pastedSecret } from '@lic/core/internal';
-import { isLicError, LicError } from '@lic/interfaces';
-import { callerSchema } from '@lic/protocol/internal/api';
-import { readVendorKey } from '../../keys/key-files.ts';
-import { askFor } from '../../keys/passphrase.ts';
-import { printError } from '../../output/print.ts';
-import { forgetProfile, type HostedProfile, recordOfKey, saveProfile } from '../../remote/hosted-profiles.ts';
-import { isUrl, namedActivation } from '../../remote/hosted-seats.ts';
-import { askAdmin } from '../../remote/requests.ts';
+import { readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { askFor } from '@lic/common/src/keys/passphrase.ts';
+import { printError } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, printAnswer, reportingRefusals } from '@lic/common/src/remote/admin.ts';
+import { forgetProfile, type HostedProfile, recordOfKey, saveProfile } from '@lic/common/src/remote/hosted-profiles.ts';
+import { isUrl, namedActivation } from '@lic/common/src/remote/hosted-seats.ts';
+import { askAdmin } from '@lic/common/src/remote/requests.ts';
 import {
   hostedSeatsOf,
   readToken,
   resolveProxy,
   resolveTransports,
   tokenFromEnvironment,
-} from '../../remote/server-list.ts';
-import { vendorAt } from '../../remote/vendor-at.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
+} from '@lic/common/src/remote/server-list.ts';
+import { vendorAt } from '@lic/common/src/remote/vendor-at.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
+import { hasPersonalKey, parseBySchema, pastedSecret } from '@lic/core/internal';
+import { isLicError, LicError } from '@lic/interfaces';
+import { callerSchema } from '@lic/protocol/internal/api';
 
 /** The URL of the vendor's service, if `lic login` is for hosted seats. */
 export async function serviceToLogInAt(options: AdminOptions): Promise<string | undefined> {

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
+import { isLoginRedirect } from '@lic/common/src/config/sign-in-config.ts';
+import { plain, printError, style } from '@lic/common/src/output/print.ts';
 import { encodeBase64url, parseBySchema } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol/internal';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { isLoginRedirect } from '../../config/sign-in-config.ts';
-import { plain, printError, style } from '../../output/print.ts';
 import { listenForRedirect } from './loopback-redirect.ts';
 import { openBrowser } from './open-browser.ts';
 

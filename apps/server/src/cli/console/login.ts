@@ -1,16 +1,22 @@
 import type { ServerConnection } from '@lic/client';
+import { printError } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, printAnswer, reportingRefusals } from '@lic/common/src/remote/admin.ts';
+import { askAdmin, connect, unwrapped } from '@lic/common/src/remote/requests.ts';
+import { findSignIn, forgetSignIn, type SavedSignIn, saveSignIn } from '@lic/common/src/remote/saved-sign-ins.ts';
+import {
+  type Access,
+  hostedSeatsOf,
+  type KnownServer,
+  listServers,
+  resolveAccess,
+} from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { adminKeyOf, parseBySchema } from '@lic/core/internal';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { callerSchema } from '@lic/protocol/internal/api';
-import { printError } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { askAdmin, connect, unwrapped } from '../../remote/requests.ts';
-import { findSignIn, forgetSignIn, type SavedSignIn, saveSignIn } from '../../remote/saved-sign-ins.ts';
-import { type Access, hostedSeatsOf, type KnownServer, listServers, resolveAccess } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
-import { usageError } from '../../system/usage-error.ts';
-import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
 import { hostedLogin, hostedLogout, serviceToLogInAt } from './hosted-login.ts';
 import { type LoginFlow, randomText, signInByDevice, signInByRedirect } from './login-flows.ts';
 

@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { printError } from '@lic/common/src/output/print.ts';
+import { makeTemporaryDirectory } from '@lic/common/src/system/temporary-directories.ts';
 import { errorMessage } from '@lic/interfaces';
-import { replaceFile } from '../../files/replace-file.ts';
-import { printError } from '../../output/print.ts';
-import { makeTemporaryDirectory } from '../../system/temporary-directories.ts';
 
 const openers: Partial<Record<NodeJS.Platform, string>> = { darwin: 'open', win32: 'explorer' };
 

@@ -1,3 +1,8 @@
+import { readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { readLicenseFile } from '@lic/common/src/keys/license-input.ts';
+import { showFeatures } from '@lic/common/src/output/feature-terms.ts';
+import { standaloneText } from '@lic/common/src/output/license-kind.ts';
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
 import {
   describeTimeline,
   type License,
@@ -13,11 +18,6 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { pluralForm } from '@lic/interfaces/internal';
 import { reportedTimeline } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { readVendorKey } from '../../keys/key-files.ts';
-import { readLicenseFile } from '../../keys/license-input.ts';
-import { showFeatures } from '../../output/feature-terms.ts';
-import { standaloneText } from '../../output/license-kind.ts';
-import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** One license of a file. */
 interface Inspected {

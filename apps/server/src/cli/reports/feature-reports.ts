@@ -1,11 +1,11 @@
+import { plain, print, style, writeError } from '@lic/common/src/output/print.ts';
+import { spanText } from '@lic/common/src/output/readable.ts';
+import type { AdminOptions } from '@lic/common/src/remote/admin.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { LicError } from '@lic/interfaces';
 import type { Estimate } from '@lic/protocol/api';
 import { curveCsv } from '@lic/usage';
 import { Zone } from '@lic/usage/internal';
-import { plain, print, style, writeError } from '../../output/print.ts';
-import { spanText } from '../../output/readable.ts';
-import { usageError } from '../../system/usage-error.ts';
-import type { AdminOptions } from '../admin/admin.ts';
 import { requireFigures } from './figure-source.ts';
 import { showSection, warningText } from './report-texts.ts';
 import { showCurve } from './show-curve.ts';

@@ -1,4 +1,9 @@
 import { stat } from 'node:fs/promises';
+import { whyNoFile } from '@lic/common/src/files/read-file.ts';
+import type { AdminOptions } from '@lic/common/src/remote/admin.ts';
+import { tokenMissing } from '@lic/common/src/remote/requests.ts';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { parseBySchema } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest, Query } from '@lic/protocol';
@@ -7,11 +12,6 @@ import { joinPages, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { filesOf } from '@lic/usage/internal';
 import { directoryReader, withEstimates } from '@lic/usage/node';
-import { whyNoFile } from '../../files/read-file.ts';
-import { tokenMissing } from '../../remote/requests.ts';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { usageError } from '../../system/usage-error.ts';
-import type { AdminOptions } from '../admin/admin.ts';
 import { TriadLink } from '../admin/triad-link.ts';
 
 /** A record of this size is read and verified in less than a second. */

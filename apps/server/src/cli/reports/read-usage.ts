@@ -1,11 +1,11 @@
 import { createInterface } from 'node:readline';
+import { whyNoFile } from '@lic/common/src/files/read-file.ts';
+import { writeOut } from '@lic/common/src/output/print.ts';
+import { lowerOwnPriority } from '@lic/common/src/system/own-priority.ts';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { directoryReader, withEstimates } from '@lic/usage/node';
 import { type ReaderAnswer, type ReaderRequest, readerLimits } from '../../daemon/usage-process.ts';
-import { whyNoFile } from '../../files/read-file.ts';
-import { writeOut } from '../../output/print.ts';
-import { lowerOwnPriority } from '../../system/own-priority.ts';
 
 /** The server passes each method the argument that it takes. */
 type Methods = Readonly<Partial<Record<ReaderRequest['method'], (argument: never) => Promise<unknown>>>>;

@@ -1,14 +1,14 @@
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { whyNoFile } from '@lic/common/src/files/read-file.ts';
+import { readLicenses } from '@lic/common/src/keys/license-input.ts';
+import type { AdminOptions } from '@lic/common/src/remote/admin.ts';
+import { hostedSeatsOf, resolveAccess, resolveServers, resolveVendorKey } from '@lic/common/src/remote/server-list.ts';
 import { splitLicenses, type UsageCheckOptions, type UsageLines, type UsageVerdict } from '@lic/core';
 import { readUsageFileName } from '@lic/core/internal';
 import { linesOfPaths } from '@lic/usage/node';
-import { whyNoFile } from '../../files/read-file.ts';
-import { readLicenses } from '../../keys/license-input.ts';
-import { hostedSeatsOf, resolveAccess, resolveServers, resolveVendorKey } from '../../remote/server-list.ts';
-import { signUsage, usagePages } from '../../remote/usage-pages.ts';
-import { backupHeadIn, usageRecordIn } from '../../site/backup/backup-file.ts';
-import type { AdminOptions } from '../admin/admin.ts';
+import { backupHeadIn, usageRecordIn } from '../../backup/backup-file.ts';
+import { signUsage, usagePages } from '../../backup/usage-pages.ts';
 import { refusingStrayLines } from './stray-lines.ts';
 
 /** Options of every command of `lic report`. */

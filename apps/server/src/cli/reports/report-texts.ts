@@ -1,5 +1,5 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
 import { hourMs, plural } from '@lic/interfaces/internal';
-import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The maximum number of names in one cell. */
 const namedMax = 3;

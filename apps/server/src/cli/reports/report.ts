@@ -1,3 +1,5 @@
+import { print, visible } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkUsage, type UsageLines, type UsageVerdict } from '@lic/core';
 import { plural } from '@lic/interfaces/internal';
 import { describeActions, refusedVerb } from '@lic/protocol/internal/api';
@@ -11,8 +13,6 @@ import {
   type UnchainedRecord,
 } from '@lic/usage';
 import { gapMsOf, HeldBack, type Shift } from '@lic/usage/internal';
-import { print, visible } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';
 import { isVerified, openRecord, type SourceOptions } from './record-source.ts';
 import { withSecondPass } from './second-pass.ts';
@@ -24,7 +24,10 @@ import { writeWhole } from './whole-file.ts';
 /** A broken hash chain does not stop a command, but makes it exit with 1. */
 export const exitCodeOf = ({ broken }: UsageVerdict): number => (broken === null ? 0 : 1);
 /** `holds` is true if the exit code is 0. */
-export const verdictJson = (verdict: UsageVerdict, holds = verdict.broken === null) => ({ holds, ...verdict });
+export const verdictJson = (
+  verdict: UsageVerdict,
+  holds = verdict.broken === null,
+): UsageVerdict & { readonly holds: boolean } => ({ holds, ...verdict });
 
 /** Options of `lic report verify`. */
 export interface VerifyOptions extends SourceOptions {

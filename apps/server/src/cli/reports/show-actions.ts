@@ -1,6 +1,6 @@
+import { plain, print, printTable } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
 import type { AdminAction } from '@lic/usage';
-import { plain, print, printTable } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
 
 /** Prints the administrative actions, oldest first. */
 export function showActions(actions: readonly (AdminAction & { readonly text: string })[]): void {

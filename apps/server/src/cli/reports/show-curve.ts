@@ -1,6 +1,6 @@
+import { plain, style } from '@lic/common/src/output/print.ts';
+import { spanText } from '@lic/common/src/output/readable.ts';
 import type { UsageCurve } from '@lic/protocol/api';
-import { plain, style } from '../../output/print.ts';
-import { spanText } from '../../output/readable.ts';
 import { countText, localTimes, showSection, warningText } from './report-texts.ts';
 
 const barChars = 40;

@@ -1,6 +1,6 @@
+import { plain, print, style } from '@lic/common/src/output/print.ts';
 import type { Advice, FeatureUse, Usage } from '@lic/protocol/api';
 import { adviceDetails, adviceSentence } from '@lic/protocol/internal/api';
-import { plain, print, style } from '../../output/print.ts';
 import { type SortColumn, sortedBy } from './feature-order.ts';
 import { amountText, countText, hoursText, showSection, warningText } from './report-texts.ts';
 

@@ -1,8 +1,8 @@
+import { plain, print, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
 import { wordedText } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces/internal';
 import type { Incidents } from '@lic/usage';
-import { plain, print, style } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
 
 /** Prints incidents, followed by an empty line; nothing if there are none. */
 export function showIncidents(all: readonly Incidents[]): void {

@@ -1,5 +1,5 @@
+import { printError } from '@lic/common/src/output/print.ts';
 import type { Usage } from '@lic/protocol/api';
-import { printError } from '../../output/print.ts';
 
 /** Says on standard error what a report does not list. */
 export function showOmissions({ folded, omitsIdlePeriods }: Pick<Usage, 'folded' | 'omitsIdlePeriods'>): void {

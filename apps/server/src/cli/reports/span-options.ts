@@ -1,8 +1,8 @@
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorMessage } from '@lic/interfaces';
 import { readDate } from '@lic/interfaces/internal';
 import type { TimeSpan } from '@lic/usage';
 import { spanOf as spanInZone } from '@lic/usage/internal';
-import { usageError } from '../../system/usage-error.ts';
 
 /** The options `--from`, `--to` and `--zone`. */
 export interface SpanOptions {

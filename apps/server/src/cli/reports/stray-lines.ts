@@ -1,5 +1,5 @@
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { UsageLines } from '@lic/core';
-import { usageError } from '../../system/usage-error.ts';
 
 /** How much of an input may be something other than consecutive records. A damaged file stays far below this. */
 export const strayLimits = { linesMax: 100_000, charsMax: 64 * 1024 * 1024 } as const;

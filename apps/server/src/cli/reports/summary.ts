@@ -1,3 +1,5 @@
+import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
 import { plural } from '@lic/interfaces/internal';
 import type { TablePage, Usage } from '@lic/protocol/api';
@@ -5,8 +7,6 @@ import { summaryTables } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { advise, CapacityReport, type SummaryTable, TablePages } from '@lic/usage';
 import { type Shift, usageSummaryOf } from '@lic/usage/internal';
-import { plain, print, printError, style } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 import type { SortColumn } from './feature-order.ts';
 import { type Fields, type FigureSource, openFigures } from './figure-source.ts';
 import { parseSelection, type SelectionOptions } from './record-selection.ts';

@@ -1,6 +1,6 @@
+import { plain } from '@lic/common/src/output/print.ts';
+import { spanText } from '@lic/common/src/output/readable.ts';
 import type { Usage } from '@lic/protocol/api';
-import { plain } from '../../output/print.ts';
-import { spanText } from '../../output/readable.ts';
 import { hoursText, type Section } from './report-texts.ts';
 
 /** Who kept seats for long while others got none, with borrows apart. */

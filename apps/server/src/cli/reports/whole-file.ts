@@ -1,8 +1,8 @@
+import { writeOut } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { replaceFileWith } from '@lic/runtime/internal/files';
-import { writeOut } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** The file contains user names, so it is not world-readable. */
 const fileMode = 0o640;

@@ -1,8 +1,8 @@
-import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
-import { print } from '../../output/print.ts';
-import { otherMachineAdvice } from '../../site/by-key/other-machine.ts';
-import { checkServer } from '../../site/setup/check-server.ts';
-import { type Finding, failed, hasErrors, printFindings } from '../../site/setup/finding.ts';
+import { readServerConfig, type ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { print } from '@lic/common/src/output/print.ts';
+import { checkServer } from '../../check/check-server.ts';
+import { type Finding, failed, hasErrors, printFindings } from '../../check/finding.ts';
+import { otherMachineAdvice } from '../../site/other-machine.ts';
 
 /** `lic serve --check`: reports the problems of a configuration. Exits with 2 if it can't be used. */
 export async function check(options: { readonly config: string; readonly json?: boolean }): Promise<number> {

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
+import { writeOut } from '@lic/common/src/output/print.ts';
+import { lowerOwnPriority } from '@lic/common/src/system/own-priority.ts';
 import { ldapDirectory } from '@lic/directory-ldap';
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { DirectoryLine, DirectoryRequest } from '../../daemon/directory-process.ts';
-import { writeOut } from '../../output/print.ts';
-import { lowerOwnPriority } from '../../system/own-priority.ts';
 
 const membersPerLine = 1_000;
 

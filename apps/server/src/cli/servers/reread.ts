@@ -1,8 +1,8 @@
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { readServerConfig } from '../../config/server-config.ts';
 import { requestReread } from '../../daemon/reread-requests.ts';
-import { plain, print } from '../../output/print.ts';
 
 /** `lic serve --reread`: has the effect of SIGHUP on the server of a configuration, and shows the result. */
 export async function reread(options: { readonly config: string; readonly json?: boolean }): Promise<number> {

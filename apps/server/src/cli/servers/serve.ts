@@ -1,13 +1,21 @@
 import { resolve as resolvePath } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { whyTokenIsRefused } from '@lic/common/src/config/admin-token.ts';
+import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
+import { readServerConfig, type ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { firstConfigPath } from '@lic/common/src/config/site-members.ts';
+import { fileRefusals } from '@lic/common/src/files/file-kinds.ts';
+import { writeOnce } from '@lic/common/src/output/background-output.ts';
+import { jsonError } from '@lic/common/src/output/json-error.ts';
+import { visible } from '@lic/common/src/output/print.ts';
+import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
+import { whenParentIsGone } from '@lic/common/src/system/parent-process.ts';
+import { isReadinessAwaited, notifyReady } from '@lic/common/src/system/readiness.ts';
 import { consoleFiles } from '@lic/console';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { SharedWork } from '@lic/server-app';
-import { whyTokenIsRefused } from '../../config/admin-token.ts';
-import { asConfigError } from '../../config/as-config-error.ts';
-import { readServerConfig, type ServerConfig } from '../../config/server-config.ts';
-import { firstConfigPath } from '../../config/site-members.ts';
+import { deniedFiles, isDenial } from '../../check/denied-files.ts';
 import { keepConfigPrivate } from '../../daemon/config-privacy.ts';
 import { lockDataDirectory } from '../../daemon/data-lock.ts';
 import { keepTicksFast } from '../../daemon/fast-ticks.ts';
@@ -15,6 +23,7 @@ import { takeFirstStart } from '../../daemon/first-start.ts';
 import { LiveSettings } from '../../daemon/live-settings.ts';
 import { createPinoLogger, type LevelledLogger } from '../../daemon/logging/pino-logger.ts';
 import { openServerLog } from '../../daemon/logging/server-log.ts';
+import { processPuller } from '../../daemon/process-puller.ts';
 import { answerRereadRequests, type RereadOutcome } from '../../daemon/reread-requests.ts';
 import { retryStartup } from '../../daemon/retry.ts';
 import { composeServer, runServer, type StopReason } from '../../daemon/serve.ts';
@@ -22,17 +31,8 @@ import { enlargeThreadPool, exitNow, exitSoon } from '../../daemon/thread-pool.t
 import { checkNotMoving } from '../../daemon/unfinished-move.ts';
 import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
-import { fileRefusals } from '../../files/file-kinds.ts';
-import { writeOnce } from '../../output/background-output.ts';
-import { jsonError } from '../../output/json-error.ts';
-import { visible } from '../../output/print.ts';
-import { otherMachineAdvice } from '../../site/by-key/other-machine.ts';
-import { processPuller } from '../../site/by-key/process-puller.ts';
-import { deniedFiles, isDenial } from '../../site/setup/denied-files.ts';
-import { siteView } from '../../site/vendors/site-view.ts';
-import { untilInterrupted } from '../../system/interrupted.ts';
-import { whenParentIsGone } from '../../system/parent-process.ts';
-import { isReadinessAwaited, notifyReady } from '../../system/readiness.ts';
+import { otherMachineAdvice } from '../../site/other-machine.ts';
+import { siteView } from '../../site/site-view.ts';
 
 /** Options of `lic serve`. */
 export interface ServeOptions {

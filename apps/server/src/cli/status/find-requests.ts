@@ -1,8 +1,8 @@
+import { print } from '@lic/common/src/output/print.ts';
+import { type AdminOptions, administering } from '@lic/common/src/remote/admin.ts';
 import { parseBySchema } from '@lic/core/internal';
 import { queryLimits } from '@lic/protocol/internal';
 import { denialPageSchema } from '@lic/protocol/internal/api';
-import { print } from '../../output/print.ts';
-import { type AdminOptions, administering } from '../admin/admin.ts';
 import { allGrants, allWaiting } from './all-rows.ts';
 import { printDenials, printGrants, printQueue } from './request-tables.ts';
 

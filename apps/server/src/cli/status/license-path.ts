@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { parseServers } from '@lic/client/node';
+import { requireTransports } from '@lic/common/src/config/address.ts';
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readLicenseText } from '@lic/common/src/files/read-file.ts';
+import { printError } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { parseLicense, splitLicenses } from '@lic/core';
 import { serversOfLicense } from '@lic/flexnet';
 import { errorMessage } from '@lic/interfaces';
-import { requireTransports } from '../../config/address.ts';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readLicenseText } from '../../files/read-file.ts';
-import { printError } from '../../output/print.ts';
-import { usageError } from '../../system/usage-error.ts';
 
 /** A server of a license path. */
 export interface PathServer {

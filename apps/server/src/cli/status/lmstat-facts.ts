@@ -1,11 +1,5 @@
-import { splitLicenses } from '@lic/core';
-import type { LmstatFacts } from '@lic/flexnet/lmstat';
-import { isLicError } from '@lic/interfaces';
-import type { WantedReservations } from '@lic/protocol/internal';
-import { isLoopback } from '@lic/runtime/internal/addresses';
-import * as z from 'zod';
-import { hostIn, portIn } from '../../config/address.ts';
-import { printError } from '../../output/print.ts';
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { printError } from '@lic/common/src/output/print.ts';
 import {
   type Answered,
   askStatus,
@@ -15,8 +9,19 @@ import {
   describeFailure,
   type StatusAnswer,
   unwrapped,
-} from '../../remote/requests.ts';
-import { type Access, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+} from '@lic/common/src/remote/requests.ts';
+import {
+  type Access,
+  resolveAccess,
+  resolveServers,
+  type ServerListOptions,
+} from '@lic/common/src/remote/server-list.ts';
+import { splitLicenses } from '@lic/core';
+import type { LmstatFacts } from '@lic/flexnet/lmstat';
+import { isLicError } from '@lic/interfaces';
+import type { WantedReservations } from '@lic/protocol/internal';
+import { isLoopback } from '@lic/runtime/internal/addresses';
+import * as z from 'zod';
 import { allWaiting } from './all-rows.ts';
 import type { PathServer } from './license-path.ts';
 import { withGrants, withPools } from './whole-report.ts';

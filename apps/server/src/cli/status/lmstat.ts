@@ -1,9 +1,9 @@
+import { print } from '@lic/common/src/output/print.ts';
+import type { ServerListOptions } from '@lic/common/src/remote/server-list.ts';
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { type LmstatQuery, lmstatLines, lmstatVersionLines, selectFacts } from '@lic/flexnet/lmstat';
 import { queryLimits, type WantedReservations } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
-import { print } from '../../output/print.ts';
-import type { ServerListOptions } from '../../remote/server-list.ts';
-import { productVersion } from '../../system/product-version.ts';
 import { type PathServer, readLicensePath } from './license-path.ts';
 import { lmstatFacts } from './lmstat-facts.ts';
 

@@ -1,10 +1,10 @@
+import { plain, printTable } from '@lic/common/src/output/print.ts';
+import { momentText, spanText } from '@lic/common/src/output/readable.ts';
 import type { HolderView } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';
 import type { DenialPage } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { plain, printTable } from '../../output/print.ts';
-import { momentText, spanText } from '../../output/readable.ts';
 
 type Grant = StatusReport['grants'][number];
 type Request = HolderView & Pick<Grant, 'feature' | 'count'>;

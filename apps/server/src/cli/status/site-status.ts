@@ -1,16 +1,21 @@
 import { resolve } from 'node:path';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { closedDirectories, firstConfigPath, siteMembers } from '@lic/common/src/config/site-members.ts';
+import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
+import { sourceOf } from '@lic/common/src/remote/default-servers.ts';
+import { describeFailure, unwrapped } from '@lic/common/src/remote/requests.ts';
+import {
+  resolveAccess,
+  resolveServers,
+  type ServerListOptions,
+  transportsWith,
+} from '@lic/common/src/remote/server-list.ts';
+import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
+import { askSite, reachOf, surveyTriads, triadsIn } from '@lic/common/src/remote/site-survey.ts';
 import { endText } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/internal/api';
-import { readServerConfig } from '../../config/server-config.ts';
-import { closedDirectories, firstConfigPath, siteMembers } from '../../config/site-members.ts';
-import { plain, print, printError, printTable, style } from '../../output/print.ts';
-import { sourceOf } from '../../remote/default-servers.ts';
-import { describeFailure, unwrapped } from '../../remote/requests.ts';
-import { resolveAccess, resolveServers, type ServerListOptions, transportsWith } from '../../remote/server-list.ts';
-import { isServerTooOld } from '../../remote/server-release.ts';
-import { askSite, reachOf, surveyTriads, triadsIn } from '../../remote/site-survey.ts';
-import { rememberedSite, rememberSite } from '../../site/vendors/remembered-site.ts';
+import { rememberedSite, rememberSite } from '../../site/remembered-site.ts';
 
 /** Options of `lic status --all`. */
 export interface SiteStatusOptions extends ServerListOptions {

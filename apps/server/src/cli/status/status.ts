@@ -1,3 +1,15 @@
+import { coverageTexts } from '@lic/common/src/output/coverage.ts';
+import { countText, startText } from '@lic/common/src/output/feature-terms.ts';
+import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { askStatus, bestAnswer, describeFailure, type StatusAnswer } from '@lic/common/src/remote/requests.ts';
+import {
+  type Access,
+  hostedSeatsOf,
+  resolveAccess,
+  resolveServers,
+  type ServerListOptions,
+} from '@lic/common/src/remote/server-list.ts';
 import { endText } from '@lic/core/internal';
 import { plural, pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
@@ -10,18 +22,6 @@ import {
   reservationsDescribed,
 } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
-import { coverageTexts } from '../../output/coverage.ts';
-import { countText, startText } from '../../output/feature-terms.ts';
-import { plain, print, printError, printTable, style } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
-import { askStatus, bestAnswer, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
-import {
-  type Access,
-  hostedSeatsOf,
-  resolveAccess,
-  resolveServers,
-  type ServerListOptions,
-} from '../../remote/server-list.ts';
 import { printGrants } from './request-tables.ts';
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';

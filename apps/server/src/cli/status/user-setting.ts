@@ -1,6 +1,6 @@
+import type { Answered } from '@lic/common/src/remote/requests.ts';
 import { parseLicense, splitLicenses } from '@lic/core';
 import { serversVariable } from '@lic/protocol/internal';
-import type { Answered } from '../../remote/requests.ts';
 
 /** The environment variable with which the vendor's products find the servers of this report, with its value. */
 export function userSetting({ report, license }: Answered): string | undefined {

@@ -1,10 +1,10 @@
 import type { ServerConnection } from '@lic/client';
+import { printError } from '@lic/common/src/output/print.ts';
+import { type Answered, connect, describeFailure, unwrapped } from '@lic/common/src/remote/requests.ts';
+import type { Access } from '@lic/common/src/remote/server-list.ts';
 import { parseBySchema } from '@lic/core/internal';
 import type { StatusReport } from '@lic/protocol';
 import { statusReportSchema, type WantedReservations, withAllPools } from '@lic/protocol/internal';
-import { printError } from '../../output/print.ts';
-import { type Answered, connect, describeFailure, unwrapped } from '../../remote/requests.ts';
-import type { Access } from '../../remote/server-list.ts';
 import { allGrants } from './all-rows.ts';
 
 /** Where the pages come from. With a token, they show names. */

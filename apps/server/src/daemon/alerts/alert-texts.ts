@@ -1,7 +1,7 @@
+import { plain } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
 import { noticeText } from '@lic/protocol/internal';
 import type { Alert } from '@lic/server-app';
-import { plain } from '../../output/print.ts';
-import { momentText } from '../../output/readable.ts';
 
 /** Mail clients truncate longer subjects. */
 const subjectCharsMax = 140;

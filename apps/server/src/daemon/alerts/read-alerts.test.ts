@@ -1,6 +1,6 @@
+import { alertsSchema } from '@lic/common/src/config/alerts-config.ts';
 import { expect, it } from 'vitest';
 import * as z from 'zod';
-import { alertsSchema } from '../../config/alerts-config.ts';
 import { readAlerts } from './read-alerts.ts';
 
 const schema = alertsSchema(z.string());

@@ -1,8 +1,8 @@
+import { type AlertsConfig, webhookUrlSchema } from '@lic/common/src/config/alerts-config.ts';
+import { readSecret, readTrust } from '@lic/common/src/config/read-credentials.ts';
 import { sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { AlertChannel, AlertOptions } from '@lic/server-app';
-import { type AlertsConfig, webhookUrlSchema } from '../../config/alerts-config.ts';
-import { readSecret, readTrust } from '../../config/read-credentials.ts';
 import { mailAlert } from './email.ts';
 import { postAlert, type Webhook } from './webhook.ts';
 import { webhookFormats } from './webhook-formats.ts';

@@ -1,6 +1,6 @@
+import type { WebhookFormatName } from '@lic/common/src/config/alerts-config.ts';
 import { noticeText } from '@lic/protocol/internal';
 import type { Alert, AlertChannel } from '@lic/server-app';
-import type { WebhookFormatName } from '../../config/alerts-config.ts';
 import { fit, headline } from './alert-texts.ts';
 import { googleChatMessage, slackMessage, teamsMessage } from './chat-messages.ts';
 

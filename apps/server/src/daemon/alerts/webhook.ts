@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http';
 import type { SecureContext } from 'node:tls';
+import type { WebhookFormatName } from '@lic/common/src/config/alerts-config.ts';
 import { LicError } from '@lic/interfaces';
 import type { Resolver } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import type { Alert } from '@lic/server-app';
 import { connectTo, retryAfterMs, sendRequest } from '@lic/sockets/internal';
-import type { WebhookFormatName } from '../../config/alerts-config.ts';
 import { type LookupBounds, resolverFor } from './receiver-names.ts';
 import { readAnswer, secretsOf, shownAnswer } from './webhook-answer.ts';
 import { webhookFormats } from './webhook-formats.ts';

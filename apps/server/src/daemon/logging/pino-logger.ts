@@ -1,7 +1,7 @@
+import { visible } from '@lic/common/src/output/print.ts';
 import type { LogFields, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { type DestinationStream, type Level, levels, type Logger as PinoLogger, pino, stdSerializers } from 'pino';
-import { visible } from '../../output/print.ts';
 
 /** A logger whose level can be changed, also for loggers derived from it. */
 export interface LevelledLogger extends Logger {

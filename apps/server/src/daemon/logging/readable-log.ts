@@ -1,4 +1,4 @@
-import { plain } from '../../output/print.ts';
+import { plain } from '@lic/common/src/output/print.ts';
 
 /** The number of log lines shown when a server fails to start. */
 const linesMax = 5;

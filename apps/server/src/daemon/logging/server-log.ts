@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { backgroundOutput, writeOnce } from '@lic/common/src/output/background-output.ts';
+import { withPriority } from '@lic/common/src/output/journal.ts';
+import type { LineBuffer } from '@lic/common/src/output/line-buffer.ts';
 import type { Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
-import { backgroundOutput, writeOnce } from '../../output/background-output.ts';
-import { withPriority } from '../../output/journal.ts';
-import type { LineBuffer } from '../../output/line-buffer.ts';
 
 /** The lines that are saved in the data directory if standard error does not take them before the exit. */
 const lastLinesMax = 100;

@@ -1,9 +1,9 @@
+import { productVersion } from '@lic/common/src/system/product-version.ts';
 import type { PoolView } from '@lic/core';
 import { type Family, type Sample, single } from '@lic/metrics';
 import { serverStateSchema } from '@lic/protocol/internal';
 import type { ServerReadings } from '@lic/server-app';
 import { usageRatio } from '@lic/server-app/internal';
-import { productVersion } from '../../system/product-version.ts';
 
 type PoolValue = (pool: PoolView, readings: ServerReadings) => number | undefined;
 

@@ -1,3 +1,4 @@
+import { expectGenerated } from '@lic/common/src/testing/generated-part.ts';
 import type { PoolView } from '@lic/core';
 import { createLedger } from '@lic/core/internal';
 import { writeFamilies } from '@lic/metrics';
@@ -5,7 +6,6 @@ import { runtime } from '@lic/runtime';
 import type { ServerReadings } from '@lic/server-app';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
-import { expectGenerated } from '../../testing/generated-part.ts';
 import { denialSeriesMax, requestFamilies } from './request-counts.ts';
 import { serverFamilies } from './server-families.ts';
 import { ServerMetrics } from './server-metrics.ts';

@@ -1,9 +1,9 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
+import { loadOrMakeIdentity } from '@lic/common/src/keys/key-files.ts';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { loadOrMakeIdentity } from '../../../keys/key-files.ts';
 import { configureMoved } from './arrive.ts';
 
 it('configures no rank 1 without the backup of its move, since an empty server would double the seats', async () => {

@@ -1,6 +1,6 @@
+import { asOwner } from '@lic/common/src/system/as-owner.ts';
 import { LicError } from '@lic/interfaces';
 import { moveBody } from '@lic/vendor/internal';
-import { asOwner } from '../../../system/as-owner.ts';
 import { configureServer } from '../configure-server.ts';
 import { type Issued, identityFor, newRunId, type SetupTask, type TimedSale } from '../obtain-license.ts';
 import type { GivenBackup } from '../replacement/given-backup.ts';

@@ -1,10 +1,10 @@
+import { Questions } from '@lic/common/src/command-line/questions.ts';
+import { askFor } from '@lic/common/src/keys/passphrase.ts';
+import { print } from '@lic/common/src/output/print.ts';
+import { readToken, tokenFromEnvironment } from '@lic/common/src/remote/server-list.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { pastedSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { askFor } from '../../../keys/passphrase.ts';
-import { print } from '../../../output/print.ts';
-import { readToken, tokenFromEnvironment } from '../../../remote/server-list.ts';
-import { usageError } from '../../../system/usage-error.ts';
-import { Questions } from '../../setup/questions.ts';
 
 /** The options of `lic setup` that only a key for hosted seats uses. */
 export interface MoveOptions {

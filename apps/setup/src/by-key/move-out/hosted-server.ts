@@ -1,11 +1,11 @@
 import { ProxyFallbackDialer } from '@lic/client/internal';
+import { askAdmin, connect } from '@lic/common/src/remote/requests.ts';
+import { type Access, type KnownServer, transportsWith } from '@lic/common/src/remote/server-list.ts';
 import { errorCode, errorMessage } from '@lic/interfaces';
 import { verbResults } from '@lic/protocol/internal/api';
+import type { Backup } from '@lic/server/src/backup/read-backup.ts';
+import { takeBackup } from '@lic/server/src/backup/take-backup.ts';
 import { httpProxy } from '@lic/transport-tcp';
-import { askAdmin, connect } from '../../../remote/requests.ts';
-import { type Access, type KnownServer, transportsWith } from '../../../remote/server-list.ts';
-import type { Backup } from '../../backup/read-backup.ts';
-import { takeBackup } from '../../backup/take-backup.ts';
 import type { VendorRoute } from '../vendor-calls.ts';
 import type { TrialOutcome } from './plan-move.ts';
 

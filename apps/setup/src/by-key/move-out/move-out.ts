@@ -1,10 +1,10 @@
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { asOwner } from '@lic/common/src/system/as-owner.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { adminKeyOf, ledgerVersions } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { callOffBody, moveBody } from '@lic/vendor/internal';
-import { plain, print } from '../../../output/print.ts';
-import { asOwner } from '../../../system/as-owner.ts';
-import { usageError } from '../../../system/usage-error.ts';
 import { firstRank, identityFor, newRunId, type SetupTask, type TimedSale } from '../obtain-license.ts';
 import { callForMove, reportingOutages, type VendorRoute } from '../vendor-calls.ts';
 import { waitFor } from '../wait-for.ts';

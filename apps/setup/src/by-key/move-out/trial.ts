@@ -1,6 +1,6 @@
+import { print } from '@lic/common/src/output/print.ts';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { print } from '../../../output/print.ts';
 import type { SetupTask } from '../obtain-license.ts';
 import { callForMove, reportingOutages } from '../vendor-calls.ts';
 import { waitFor } from '../wait-for.ts';

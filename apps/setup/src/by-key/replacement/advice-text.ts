@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { hostIn, portIn } from '@lic/common/src/config/address.ts';
+import { adminTokenPath } from '@lic/common/src/config/admin-token.ts';
+import { addressServers } from '@lic/common/src/config/server-addresses.ts';
+import { stalledText } from '@lic/common/src/remote/probe.ts';
+import { typedCommand } from '@lic/common/src/system/own-command.ts';
+import { firstService, managedServiceOf, serviceOf } from '@lic/common/src/system/services/standard-place.ts';
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import type { LicenseServer } from '@lic/core';
 import { endpointOf } from '@lic/core/internal';
 import { pluralForm } from '@lic/interfaces/internal';
 import { isLoopback } from '@lic/runtime/internal/addresses';
-import { hostIn, portIn } from '../../../config/address.ts';
-import { adminTokenPath } from '../../../config/admin-token.ts';
-import { stalledText } from '../../../remote/probe.ts';
-import { typedCommand } from '../../../system/own-command.ts';
-import { firstService, managedServiceOf, serviceOf } from '../../../system/services/standard-place.ts';
-import { services } from '../../../system/services/this-system.ts';
-import { quoted } from '../../../system/shell-words.ts';
-import { addressServers } from '../../setup/server-addresses.ts';
-import { startCommand } from '../../setup/start-command.ts';
-import { vendorKeyPath } from '../local-site.ts';
+import { vendorKeyPath } from '@lic/server/src/site/local-site.ts';
+import { startCommand } from '@lic/server/src/site/start-command.ts';
 import type { Advice } from './steps.ts';
 
 /** Where this vendor's files are. The printed commands assume the same paths on the other machines. */

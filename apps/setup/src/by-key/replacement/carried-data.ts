@@ -1,15 +1,15 @@
 // A single server's data goes into its new triad by way of a backup in its data directory. While that file exists, it
 // is the server's only valid data: no server starts there, and a repeated `lic setup` continues from it.
 import { rm } from 'node:fs/promises';
+import { hasSharedLog } from '@lic/common/src/config/consensus-config.ts';
+import { carriedBackupPath } from '@lic/common/src/config/data-paths.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { hasSharedLog } from '../../../config/consensus-config.ts';
-import { carriedBackupPath } from '../../../config/data-paths.ts';
-import { readServerConfig } from '../../../config/server-config.ts';
-import { lockDataDirectory } from '../../../daemon/data-lock.ts';
-import { plain, print } from '../../../output/print.ts';
-import { backupFacts, printBackup, warnOfDamage } from '../../backup/read-backup.ts';
-import { backUpStoppedServer } from '../../backup/stopped-server.ts';
+import { backupFacts, printBackup, warnOfDamage } from '@lic/server/src/backup/read-backup.ts';
+import { backUpStoppedServer } from '@lic/server/src/backup/stopped-server.ts';
+import { lockDataDirectory } from '@lic/server/src/daemon/data-lock.ts';
 import { restoreFrom } from './given-backup.ts';
 
 /** Saves the data of the stopped single server with this configuration. */

@@ -1,7 +1,7 @@
 // What the plans of `lic setup` are made from, on a machine that replaces a server of an issued license.
 
 import type { License, ServerIdentity } from '@lic/core';
-import type { StoredInstance } from '../../backup/stored-instance.ts';
+import type { StoredInstance } from '@lic/server/src/backup/stored-instance.ts';
 
 /** A server of a license file. */
 export interface Member {

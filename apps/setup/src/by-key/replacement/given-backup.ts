@@ -1,17 +1,17 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readServerConfig, type ServerConfig } from '@lic/common/src/config/server-config.ts';
+import { replaceFile } from '@lic/common/src/files/replace-file.ts';
+import { plain, print } from '@lic/common/src/output/print.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { readServerConfig, type ServerConfig } from '../../../config/server-config.ts';
-import { lockDataDirectory } from '../../../daemon/data-lock.ts';
-import { replaceFile } from '../../../files/replace-file.ts';
-import { plain, print } from '../../../output/print.ts';
-import { usageError } from '../../../system/usage-error.ts';
-import { consequencesHeading, consequencesOf } from '../../backup/consequences.ts';
-import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
-import { planRestore } from '../../backup/plan-restore.ts';
-import { backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
-import { rollbackAfterRestore } from '../../backup/restore-rollback.ts';
+import { consequencesHeading, consequencesOf } from '@lic/server/src/backup/consequences.ts';
+import { fillDataDirectory } from '@lic/server/src/backup/fill-data-directory.ts';
+import { planRestore } from '@lic/server/src/backup/plan-restore.ts';
+import { backupFacts, printBackup, readBackup, warnOfDamage } from '@lic/server/src/backup/read-backup.ts';
+import { rollbackAfterRestore } from '@lic/server/src/backup/restore-rollback.ts';
+import { lockDataDirectory } from '@lic/server/src/daemon/data-lock.ts';
 
 const chunkBytes = 1 << 20;
 

@@ -1,5 +1,5 @@
+import { hostIn } from '@lic/common/src/config/address.ts';
 import { endpointOf } from '@lic/core/internal';
-import { hostIn } from '../../../config/address.ts';
 import { dataSourceOf, guardsData, oldMachineIn, ownSingleServer, restoringOrder } from './data-source.ts';
 import type { Acceptance, Member, Situation } from './facts.ts';
 import { install, stopEmptyServer } from './install-steps.ts';

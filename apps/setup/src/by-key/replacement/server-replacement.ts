@@ -1,7 +1,7 @@
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
 import { type License, verifyLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
-import { configuredServers } from '../../../config/configured-servers.ts';
 import type { OwnRank } from '../own-rank.ts';
 import type { Acceptance, MachineFacts, Member, Survey } from './facts.ts';
 import { canLoad, keysOf } from './lineage.ts';

@@ -1,9 +1,9 @@
+import { configuredServers } from '@lic/common/src/config/configured-servers.ts';
+import { probeServer } from '@lic/common/src/remote/probe.ts';
 import { parseLicense, splitLicenses } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
-import { configuredServers } from '../../../config/configured-servers.ts';
-import { probeServer } from '../../../remote/probe.ts';
 import type { Sighting, Survey } from './facts.ts';
 import { keysOf } from './lineage.ts';
 

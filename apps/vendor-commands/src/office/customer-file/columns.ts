@@ -1,5 +1,5 @@
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type Row, refusal, sampleRows, wordOf } from '@lic/http-api/internal';
-import { usageError } from '../../../system/usage-error.ts';
 
 /** The columns of a file of customers, in the order of an export. */
 export const columns = [

@@ -1,3 +1,4 @@
+import { markedColumnText } from '@lic/common/src/system/marked-columns.ts';
 import {
   chooseRows,
   isData,
@@ -12,7 +13,6 @@ import {
 import type { DecodedText } from '@lic/text/internal';
 import type { CustomerRow, ExcludedRow, RowProblem } from '@lic/vendor/internal';
 import type * as z from 'zod';
-import { markedColumnText } from '../../../system/marked-columns.ts';
 import { type ByColumn, type ColumnOptions, columns, type Layout, layoutOf, type ValueMaps } from './columns.ts';
 import { type DateOrder, readLastDay } from './last-day.ts';
 import { damagedRows } from './row-damage.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { proxyTo } from '../../servers/http-proxy.ts';
 import { javaKeyStore } from '../../servers/java-key-store.ts';
 import { type Listener, listen } from '../../servers/listener.ts';

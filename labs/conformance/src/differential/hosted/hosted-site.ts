@@ -1,10 +1,10 @@
 import { mkdtemp } from 'node:fs/promises';
+import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { type Hosting, type HostingOptions, openDirectoryStorage, startHosting } from '@lic/hosting';
 import { type Listener, type Runtime, silentLogger } from '@lic/interfaces';
 import { runtime as realRuntime } from '@lic/runtime';
-import { officePulls } from '@lic/server/src/cli/hosting/office-pulls.ts';
-import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { tls } from '@lic/transport-tcp';
+import { officePulls } from '@lic/vendor-commands/src/hosting/office-pulls.ts';
 import type { TlsFake } from '../../servers/tls-fake.ts';
 import type { Customer } from '../activation/customer.ts';
 import { hosts, listenAsSiteProxy } from '../activation/network.ts';

@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
+import { listProfiles } from '@lic/common/src/remote/hosted-profiles.ts';
 import { checkUsage } from '@lic/core';
 import { verbResults } from '@lic/protocol/internal/api';
-import { listProfiles } from '@lic/server/src/remote/hosted-profiles.ts';
 import { expect, it, vi } from 'vitest';
 import { teamPolicy } from './hosted-sample.ts';
 import { type Arrival, type HostedSample, ServedSeats } from './served-seats.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { commitAll, git, hasGit } from '@lic/support/git';
 import { PostgresCluster, postgresPassword, whyNoPostgres } from '@lic/support/postgres';
 import { expect, it } from 'vitest';

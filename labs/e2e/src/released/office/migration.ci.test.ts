@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { lic } from '@lic/server/src/testing/lic.ts';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { commitAll, git, hasGit } from '@lic/support/git';
 import { Office } from '@lic/vendor';
 import { describe, expect, it } from 'vitest';

@@ -1,16 +1,16 @@
 // The office is reached only through public exports, commands and HTTP, which stay whatever becomes of its data.
 import { readFile } from 'node:fs/promises';
+import { lic, type Printed } from '@lic/command/src/testing/lic.ts';
 import { keyIdOf, type License, verifyLicenses } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { hourMs } from '@lic/interfaces/internal';
 import { PostgresStore } from '@lic/office-postgres';
 import { runtime } from '@lic/runtime';
-import { openOffice } from '@lic/server/src/cli/office/open-office.ts';
-import { lic, type Printed } from '@lic/server/src/testing/lic.ts';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
+import { openOffice } from '@lic/vendor-commands/src/office/open-office.ts';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { Release } from '../releases.ts';
 import { activationOf } from '../sales.ts';

@@ -1,9 +1,9 @@
 import type { EventEmitter } from 'node:events';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
+import { commandLineOf } from '@lic/common/src/command-line/command-line.ts';
+import { optionSet, wholeNumber } from '@lic/common/src/command-line/options.ts';
 import { expect, it, vi } from 'vitest';
-import { commandLineOf } from './command-line.ts';
-import { optionSet, wholeNumber } from './options.ts';
-import { buildProgram } from './program.ts';
+import { buildProgram } from '../../../program.ts';
 
 const withCount = optionSet((command) => command.option('--count <n>', '', wholeNumber, 1));
 const act = async (_file: string, options: { count: number; dryRun?: boolean }): Promise<number> => options.count;

@@ -1,14 +1,14 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { moment } from '@lic/common/src/command-line/options.ts';
+import { durationSchema } from '@lic/common/src/config/duration.ts';
+import { readPem } from '@lic/common/src/files/read-file.ts';
+import { readTermsFile } from '@lic/common/src/keys/license-input.ts';
 import { parseLicense } from '@lic/core';
+import { readSlurmConfig } from '@lic/jobs/src/slurm/slurm-config.ts';
 import { protocolLimits } from '@lic/protocol/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { durationSchema } from '../../config/duration.ts';
-import { readPem } from '../../files/read-file.ts';
-import { readSlurmConfig } from '../../jobs/slurm/slurm-config.ts';
-import { readTermsFile } from '../../keys/license-input.ts';
-import { lic } from '../../testing/lic.ts';
-import { moment } from './options.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it.each([
   ['borrow cad --until 02.01.2027', '2027-01-02 or 2027-02-01'],

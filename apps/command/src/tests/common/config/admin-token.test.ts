@@ -1,10 +1,10 @@
 import { mkdir, writeFile } from 'node:fs/promises';
+import { adminTokenPath } from '@lic/common/src/config/admin-token.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { checkServer } from '@lic/server/src/check/check-server.ts';
+import { LiveSettings } from '@lic/server/src/daemon/live-settings.ts';
 import { expect, it } from 'vitest';
-import { LiveSettings } from '../daemon/live-settings.ts';
-import { checkServer } from '../site/setup/check-server.ts';
-import { serverDirectory } from '../testing/server-directory.ts';
-import { adminTokenPath } from './admin-token.ts';
-import { readServerConfig } from './server-config.ts';
+import { serverDirectory } from '../../../testing/server-directory.ts';
 
 it('a server starts with a token of fewer than 16 characters, but refuses it', { tags: 'slow' }, async () => {
   await using directory = (await serverDirectory()).directory;

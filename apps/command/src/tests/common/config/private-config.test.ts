@@ -12,16 +12,16 @@ import {
   utimes,
   writeFile,
 } from 'node:fs/promises';
+import { configuredTriad } from '@lic/common/src/remote/default-servers.ts';
+import { listServers, resolveAccess } from '@lic/common/src/remote/server-list.ts';
+import { actAsOwnerOf } from '@lic/common/src/system/as-owner.ts';
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { silentLogger } from '@lic/interfaces';
+import { keepConfigPrivate } from '@lic/server/src/daemon/config-privacy.ts';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { keepConfigPrivate } from '../daemon/config-privacy.ts';
-import { configuredTriad } from '../remote/default-servers.ts';
-import { listServers, resolveAccess } from '../remote/server-list.ts';
-import { actAsOwnerOf } from '../system/as-owner.ts';
-import { fakeServiceManager } from '../testing/fake-service-manager.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/lic.ts';
-import { printedBy } from '../testing/printed.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const serviceId = 12_345;
 const userId = 23_456;
@@ -236,7 +236,7 @@ describe.skipIf(process.geteuid?.() !== 0)(
 
     it('lists its site for other accounts, and names a directory that they and no server can read', async () => {
       await mkdir(site.at(2, 'globex'), { mode: 0o700 });
-      await import('../cli/status/site-status.ts');
+      await import('@lic/server/src/cli/status/site-status.ts');
       const { stdout, stderr } = await asAccount(userId, () => lic('status', '--all', '-c', config, '--json'));
       expect(JSON.parse(stdout).triads).toMatchObject([{ vendorKeys: [site.vendorKey] }]);
       expect(stderr).toContain(`can't read ${site.at(2, 'globex')}`);

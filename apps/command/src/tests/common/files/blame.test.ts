@@ -2,15 +2,15 @@
 
 import fs, { writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
+import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
+import { loadOrMakeIdentity, readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
+import { listServers } from '@lic/common/src/remote/server-list.ts';
 import { errorMessage } from '@lic/interfaces';
 import { isTransient } from '@lic/interfaces/internal';
+import { writeBackup } from '@lic/server/src/backup/backup-file.ts';
+import { readRecord } from '@lic/server/src/site/local-site.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { asConfigError } from '../config/as-config-error.ts';
-import { loadOrMakeIdentity, readIdentity, readVendorKey } from '../keys/key-files.ts';
-import { listServers } from '../remote/server-list.ts';
-import { writeBackup } from '../site/backup/backup-file.ts';
-import { readRecord } from '../site/by-key/local-site.ts';
 
 let directory: TemporaryDirectory;
 

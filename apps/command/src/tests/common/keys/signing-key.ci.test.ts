@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { chmod, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { PassThrough } from 'node:stream';
+import { newPassphrase, passphraseFor } from '@lic/common/src/keys/passphrase.ts';
 import { spawnSync } from '@lic/support/children';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { lic } from '../testing/lic.ts';
-import { newPassphrase, passphraseFor } from './passphrase.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const identity = 'ed25519:gTl3Dqh9F19Wo1Rmw0x-zMuNipG07jeiXfYPW4_Js5Q';
 const terms = {
@@ -95,7 +95,7 @@ it.skipIf(whyNoOpenssl !== '')(`a protected key round-trips through OpenSSL${why
 
 it.skipIf(whyNoOpenssl !== '')(`the script in docs/sell/keys.md signs${whyNoOpenssl}`, async () => {
   await lic('keygen', '-o', directory.at('v'), '--alg', 'RSA-PSS');
-  const page = readFileSync(new URL('../../../../docs/sell/keys.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../../../docs/sell/keys.md', import.meta.url), 'utf8');
   const [, script = ''] = /```sh sign-with-hsm\n(.*?)```/s.exec(page) ?? [];
   await writeFile(directory.at('v', 'sign-with-hsm'), script, { mode: 0o755 });
   expect(await sign('vendor.pub', '--signer', `cd "${directory.at('v')}" && ./sign-with-hsm`)).toMatchObject({

@@ -2,8 +2,8 @@ import { readdir, readFile, stat, truncate, writeFile } from 'node:fs/promises';
 import { spawnSync } from '@lic/support/children';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { lic } from '../testing/lic.ts';
-import { serverDirectory } from '../testing/server-directory.ts';
+import { lic } from '../../../testing/lic.ts';
+import { serverDirectory } from '../../../testing/server-directory.ts';
 
 const patience = { timeout: 60_000 };
 

@@ -1,13 +1,13 @@
+import { connect } from '@lic/common/src/remote/requests.ts';
+import { transportsWith } from '@lic/common/src/remote/server-list.ts';
 import type { Connection } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
+import { answerAt } from '@lic/setup/src/by-key/replacement/survey.ts';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { answerAt } from '../site/by-key/replacement/survey.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/lic.ts';
-import { olderServer, reportOfOlderRelease } from '../testing/older-server.ts';
-import { tamperingRelay } from '../testing/tampering-relay.ts';
-import { connect } from './requests.ts';
-import { transportsWith } from './server-list.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
+import { olderServer, reportOfOlderRelease } from '../../../testing/older-server.ts';
+import { tamperingRelay } from '../../../testing/tampering-relay.ts';
 
 let triad: InProcessTriad;
 

@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
+import { configuredTriad } from '@lic/common/src/remote/default-servers.ts';
 import { expect, it } from 'vitest';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { configuredTriad } from './default-servers.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 it.each([
   ['tls://0.0.0.0:7411', ['tls://127.0.0.1:7411']],

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { askForSale } from '@lic/setup/src/by-key/obtain-license.ts';
+import { callVendor } from '@lic/setup/src/by-key/vendor-calls.ts';
+import { openStaffApi } from '@lic/vendor-commands/src/office/staff-api.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { openStaffApi } from '../cli/office/staff-api.ts';
-import { askForSale } from '../site/by-key/obtain-license.ts';
-import { callVendor } from '../site/by-key/vendor-calls.ts';
 
 /** Starts a service with these answers by path, and resolves to its URL. An answer with `error` is a refusal. */
 async function serviceWith(answers: Readonly<Record<string, object>>): Promise<string> {

@@ -2,12 +2,12 @@
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
+import { adminTokenPath } from '@lic/common/src/config/admin-token.ts';
+import { checkNotRunning } from '@lic/setup/src/triad/triad-directory.ts';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { adminTokenPath } from '../config/admin-token.ts';
-import { checkNotRunning } from '../site/triad/triad-directory.ts';
-import { compare, InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/lic.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const timeout = 120_000;
 

@@ -1,10 +1,10 @@
 import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
-import { prepareTriadDirectory } from '../site/triad/triad-directory.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { printedBy } from '../testing/printed.ts';
-import { resolveAccess, resolveServers } from './server-list.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 

@@ -1,10 +1,10 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { recordOfKey } from '@lic/common/src/remote/hosted-profiles.ts';
+import { vendorAt } from '@lic/common/src/remote/vendor-at.ts';
+import { callVendor } from '@lic/setup/src/by-key/vendor-calls.ts';
 import { expect, it, onTestFinished } from 'vitest';
-import { callVendor } from '../site/by-key/vendor-calls.ts';
-import { recordOfKey } from './hosted-profiles.ts';
-import { vendorAt } from './vendor-at.ts';
 
 /** The URL of a service behind a proxy that answers the first request with 502, and of a refusal after that. */
 async function failingOnce(): Promise<string> {

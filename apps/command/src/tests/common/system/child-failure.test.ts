@@ -15,8 +15,8 @@ it('a directory sync and a pull ask for a restart only after lic has changed', {
   });
   // These modules note the files of lic when they are loaded.
   vi.resetModules();
-  const { processDirectory } = await import('../daemon/directory-process.ts');
-  const { processPuller } = await import('../site/by-key/process-puller.ts');
+  const { processDirectory } = await import('@lic/server/src/daemon/directory-process.ts');
+  const { processPuller } = await import('@lic/server/src/daemon/process-puller.ts');
   const ldap = processDirectory({} as Parameters<typeof processDirectory>[0]);
   const puller = processPuller(directory.at('config.yaml'), directory.path);
   const askForRestart = async () => {

@@ -2,13 +2,13 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
+import { loginPollMs } from '@lic/common/src/system/hang-up.ts';
+import { quoted } from '@lic/common/src/system/shell-words.ts';
 import { spawnSync } from '@lic/support/children';
 import { licCommand } from '@lic/support/lic-process';
 import { describe, expect, it } from 'vitest';
-import { lic } from '../testing/lic.ts';
-import { serverDirectory } from '../testing/server-directory.ts';
-import { loginPollMs } from './hang-up.ts';
-import { quoted } from './shell-words.ts';
+import { lic } from '../../../testing/lic.ts';
+import { serverDirectory } from '../../../testing/server-directory.ts';
 
 const hasTerminals =
   process.platform === 'linux' && spawnSync('script', ['-qec', 'bash -c true', '/dev/null']).status === 0;

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { lic, RunningProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { prepareTriadDirectory } from '../site/triad/triad-directory.ts';
 
 /** Says at the exit of the process whether its debugger is open. Nothing connects to it. */
 const report = `const inspector = require('node:inspector');
@@ -39,7 +39,7 @@ it('SIGUSR1 neither opens the debugger of a server nor ends it', { tags: 'slow' 
   expect(server.lines.filter((line) => /debugger/i.test(line))).toEqual(['debugger closed']);
 });
 
-it.each(['../../bin/lic.js', '../../../../tooling/release/binary-main.cjs'])(
+it.each(['../../../../../../apps/server/bin/lic.js', '../../../../../../tooling/release/binary-main.cjs'])(
   '%s listens for SIGUSR1 before all else',
   async (path) => {
     const lines = (await readFile(new URL(path, import.meta.url), 'utf8')).split('\n');

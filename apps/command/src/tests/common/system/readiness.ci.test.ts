@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { spawnSync } from '@lic/support/children';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { describe, expect, it } from 'vitest';
-import { serverDirectory } from '../testing/server-directory.ts';
+import { serverDirectory } from '../../../testing/server-directory.ts';
 
 const hasTools = spawnSync('which', ['python3', 'systemd-notify', 'logger']).status === 0;
 

@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';
 
 /** The static imports of a source file: neither types nor what it loads later. */
@@ -14,13 +15,16 @@ function packagesOf(path: string, seen = new Set<string>()): ReadonlySet<string>
   seen.add(path);
   for (const from of importsOf(path)) {
     if (from.startsWith('.')) packagesOf(resolve(dirname(path), from), seen);
+    else if (from.includes('/src/')) packagesOf(inRepository(from.replace('@lic', 'apps')), seen);
     else seen.add(from);
   }
   return seen;
 }
 
 it('loads few modules for a job that has an agent', () => {
-  const loaded = ['../../main.ts', './run.ts'].flatMap((file) => [...packagesOf(resolve(import.meta.dirname, file))]);
+  const loaded = ['apps/command/src/main.ts', 'apps/jobs/src/cli/run.ts'].flatMap((file) => [
+    ...packagesOf(inRepository(file)),
+  ]);
   const packages = new Set(loaded.filter((name) => !name.startsWith('node:') && !existsSync(name)));
   expect([...packages].sort()).toEqual([
     '@commander-js/extra-typings',

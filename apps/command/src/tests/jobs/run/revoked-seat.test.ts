@@ -1,14 +1,14 @@
+import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
+import { Agent } from '@lic/jobs/src/agent/agent.ts';
+import { listenForJobs } from '@lic/jobs/src/agent/listen.ts';
+import { SeatSupervisor } from '@lic/jobs/src/run/seat-supervisor.ts';
+import { takeFromAgent } from '@lic/jobs/src/seats/agent-seats.ts';
+import { agentAddress } from '@lic/jobs/src/seats/agent-socket-path.ts';
+import { isHeld } from '@lic/jobs/src/seats/held-seats.ts';
 import { runtime } from '@lic/runtime';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { Agent } from '../agent/agent.ts';
-import { listenForJobs } from '../agent/listen.ts';
-import { takeFromAgent } from '../seats/agent-seats.ts';
-import { agentAddress } from '../seats/agent-socket-path.ts';
-import { isHeld } from '../seats/held-seats.ts';
-import type { SeatRequest } from '../seats/seat-options.ts';
-import { SeatSupervisor } from './seat-supervisor.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 let triad: InProcessTriad;
 

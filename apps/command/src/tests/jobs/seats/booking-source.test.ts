@@ -1,11 +1,11 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClientOptions, createClient } from '@lic/client';
+import { bookingSource, newBookingKey } from '@lic/jobs/src/seats/booking-source.ts';
+import { isHeld } from '@lic/jobs/src/seats/held-seats.ts';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { bookingSource, newBookingKey } from './booking-source.ts';
-import { isHeld } from './held-seats.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const features = [
   { name: 'solver', version: '1.0', count: 3 },

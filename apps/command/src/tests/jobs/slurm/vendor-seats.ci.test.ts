@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { VendorSeats } from '@lic/jobs/src/slurm/vendor-seats.ts';
 import { slowProfile } from '@lic/support/patient-profile';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { VendorSeats } from './vendor-seats.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const license = { vendor: 'acme', feature: 'solver' };
 const solver = {

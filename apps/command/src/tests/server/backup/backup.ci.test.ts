@@ -1,12 +1,12 @@
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { gunzipSync, gzipSync } from 'node:zlib';
+import { backupLineCharsMax } from '@lic/server/src/backup/backup-file.ts';
 import type { Server } from '@lic/server-app';
 import { modeOf } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { backupLineCharsMax } from './backup-file.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 // One story: the tests run in their order, on three real servers.
 let site: InProcessTriad;

@@ -4,8 +4,8 @@ import { chainRecord, chainStart, readUsageFileName } from '@lic/core/internal';
 import { until } from '@lic/support/waiting';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 // One story: the tests run in their order, on three real servers.
 let site: InProcessTriad;

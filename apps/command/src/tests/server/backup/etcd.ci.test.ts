@@ -3,8 +3,8 @@ import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
 import { expect, it } from 'vitest';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const render = { name: 'render', version: '1.0', count: 10, metered: 'once' };
 

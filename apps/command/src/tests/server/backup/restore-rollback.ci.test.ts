@@ -1,13 +1,13 @@
 import { appendFile, copyFile, readdir, rm } from 'node:fs/promises';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { ledgerVersions } from '@lic/core/internal';
+import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
+import { GivenBackup } from '@lic/setup/src/by-key/replacement/given-backup.ts';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
-import { logDirectory } from '../../config/data-paths.ts';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { startWithLedgerVersion } from '../../testing/other-release.ts';
-import { printedBy } from '../../testing/printed.ts';
-import { GivenBackup } from '../by-key/replacement/given-backup.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const raised = /raises the ledger version from 14 to 15.* no server can run a release older than 1\.1\.0\./;
 

@@ -3,8 +3,8 @@ import { rm, writeFile } from 'node:fs/promises';
 import { askHttp } from '@lic/support/http-client';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('one backup on all three servers leaves one that grants, and lic status fails', { timeout: 120_000 }, async () => {
   await using site = await InProcessTriad.unconfigured();

@@ -1,9 +1,9 @@
 import { rm } from 'node:fs/promises';
+import { isNewer } from '@lic/server/src/backup/stopped-triad.ts';
+import { lockDataDirectory } from '@lic/server/src/daemon/data-lock.ts';
 import { expect, it } from 'vitest';
-import { lockDataDirectory } from '../../daemon/data-lock.ts';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { isNewer } from './stopped-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const render = { name: 'render', version: '1.0', count: 10, metered: 'once' };
 

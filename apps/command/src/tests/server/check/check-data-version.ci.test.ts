@@ -1,15 +1,15 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { fileLogStore } from '@lic/consensus';
 import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { ledgerVersions } from '@lic/core/internal';
 import { runtime } from '@lic/runtime';
+import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
 import { describe, expect, it } from 'vitest';
-import { logDirectory } from '../../config/data-paths.ts';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { startWithLedgerVersion } from '../../testing/other-release.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const { max } = ledgerVersions;
 const usable = { code: 0, stdout: expect.not.stringContaining('too new') };

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
+import { type FirewallHost, firewalldAdvice } from '@lic/common/src/system/services/firewalld.ts';
+import { checkFirewall } from '@lic/server/src/check/check-firewall.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { type FirewallHost, firewalldAdvice } from '../../system/services/firewalld.ts';
-import { lic } from '../../testing/lic.ts';
-import { serverDirectory } from '../../testing/server-directory.ts';
-import { checkFirewall } from './check-firewall.ts';
+import { lic } from '../../../testing/lic.ts';
+import { serverDirectory } from '../../../testing/server-directory.ts';
 
 /** A machine with the RPM and a running firewalld, whose zone has these entries. */
 const hostWith = (...entries: readonly string[]): FirewallHost => ({

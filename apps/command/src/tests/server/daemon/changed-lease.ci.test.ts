@@ -1,8 +1,8 @@
 import { appendFile, rm } from 'node:fs/promises';
+import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { expect, it } from 'vitest';
-import { logDirectory } from '../config/data-paths.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { lic } from '../testing/lic.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('applies a reread lease, keeps it without the key, and previews the wait of a restore', async () => {
   await using site = await InProcessTriad.start([{ name: 'cad', version: '1.0', count: 1 }], {}, { isSingle: true });

@@ -1,14 +1,14 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { hostHere } from '@lic/client/node';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { loadOrMakeIdentity, makeVendorKey } from '@lic/common/src/keys/key-files.ts';
 import { silentLogger } from '@lic/interfaces';
+import { composeServer } from '@lic/server/src/daemon/serve.ts';
 import type { Server } from '@lic/server-app';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
-import { readServerConfig } from '../config/server-config.ts';
-import { loadOrMakeIdentity, makeVendorKey } from '../keys/key-files.ts';
-import { lic } from '../testing/lic.ts';
-import { composeServer } from './serve.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const { hostId } = await hostHere();
 const timeout = 120_000;

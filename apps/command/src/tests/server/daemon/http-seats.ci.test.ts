@@ -4,14 +4,14 @@ import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { adminKeyOf } from '@lic/core/internal';
 import { dayMs } from '@lic/interfaces/internal';
+import { LiveSettings } from '@lic/server/src/daemon/live-settings.ts';
 import { spawnSync } from '@lic/support/children';
 import { askHttp, type HttpRequest } from '@lic/support/http-client';
 import { outputOf } from '@lic/support/shell';
 import { until as eventually } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
-import { LiveSettings } from './live-settings.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const pool = (name: string, count: number, terms: object = { leaseSeconds: 60 }) => ({
   ...{ name, version: '12.0', count },
@@ -287,7 +287,7 @@ it.each([
 
 it('runs the examples of docs/reference/http.md', async ({ skip }) => {
   skip(spawnSync('which', ['curl', 'openssl']).status !== 0, 'needs curl and openssl');
-  const page = readFileSync(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../../../docs/reference/http.md', import.meta.url), 'utf8');
   const block = (kind: string) => new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
   const script = (block('sh seats') + block('sh borrow')).replace('http://127.0.0.1:7412', standBy);
   const printed = (await outputOf(['bash', '-ec', script], triad.folder.path)).trimEnd().split('\n');

@@ -9,7 +9,7 @@ import { until } from '@lic/support/waiting';
 import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 async function start(overrides: object = {}) {
   const features = ['compare', 'merge'].map((name) => ({ name, version: '12.0', count: 1 }));
@@ -81,7 +81,7 @@ async function useOwnServer(): Promise<void> {
 
 it('answers as its OpenAPI document says, and the reference has every path', async () => {
   const { paths } = await read('openapi.json');
-  const page = await readFile(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
+  const page = await readFile(new URL('../../../../../../docs/reference/http.md', import.meta.url), 'utf8');
   for (const { shape } of adminRequestSchema.options)
     expect(paths).toHaveProperty([`/api/v1/admin/${shape.verb.value}`]);
   for (const verb of Object.keys(seatVerbs)) expect(paths).toHaveProperty([`/api/v1/${verb}`]);

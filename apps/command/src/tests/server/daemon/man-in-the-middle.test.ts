@@ -1,11 +1,11 @@
 import { connect as connectTls, TLSSocket } from 'node:tls';
 import { connectTo, createClient } from '@lic/client';
+import { loadOrMakeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { connectLocally, TcpProxy } from '@lic/support/tcp-proxy';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { loadOrMakeCertificate } from '../keys/certificate.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const { names } = InProcessTriad;
 

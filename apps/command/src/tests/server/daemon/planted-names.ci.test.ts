@@ -1,5 +1,6 @@
 import { connectTo, createClient, type ServerConnection } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
+import { surveyTriads } from '@lic/common/src/remote/site-survey.ts';
 import { adminKeyOf } from '@lic/core/internal';
 import { type Directory, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
@@ -10,8 +11,7 @@ import { slowProfile } from '@lic/support/patient-profile';
 import { until } from '@lic/support/waiting';
 import { ws } from '@lic/transport-ws';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { surveyTriads } from '../remote/site-survey.ts';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 /** The address that sends wrong secrets. Only Linux has a second one on loopback. */
 const localAddress = process.platform === 'linux' ? '127.0.0.77' : undefined;

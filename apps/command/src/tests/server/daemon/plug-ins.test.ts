@@ -5,7 +5,7 @@ import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { describe, expect, it } from 'vitest';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const transports = { tcp: tcp(), ws: ws() };
 

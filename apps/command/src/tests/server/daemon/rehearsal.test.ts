@@ -1,8 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { rehearseFailover } from '@lic/server/src/daemon/rehearsal.ts';
 import { expect, it } from 'vitest';
-import { compare, InProcessTriad } from '../testing/in-process-triad.ts';
-import { rehearseFailover } from './rehearsal.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 it('ends with a grant, and reaches no log, record or metric of a server in its process', { tags: 'slow' }, async () => {
   await using triad = await InProcessTriad.start([compare], {}, { isSingle: true });

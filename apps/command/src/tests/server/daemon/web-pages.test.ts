@@ -4,7 +4,7 @@ import { withProof } from '@lic/protocol/internal';
 import { askHttp } from '@lic/support/http-client';
 import { expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 
 const hello = { t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'page' };
 const listed = 'https://compare.example.com';

@@ -1,17 +1,17 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { withoutSchemaEntry } from '@lic/common/src/files/schema-entry.ts';
+import { type SchemaKind, schemaKinds } from '@lic/common/src/files/schema-kinds.ts';
 import { parseTerms } from '@lic/core';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { errorMessage } from '@lic/interfaces';
+import { catalogMeanings, termsMeanings } from '@lic/setup/src/schemas/key-meanings.ts';
+import { sampleTerms } from '@lic/setup/src/triad/sample-terms.ts';
 import { inRepository } from '@lic/support/repository';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { parseServerConfig } from '../config/server-config.ts';
-import { withoutSchemaEntry } from '../files/schema-entry.ts';
-import { type SchemaKind, schemaKinds } from '../files/schema-kinds.ts';
-import { sampleTerms } from '../site/triad/sample-terms.ts';
-import { lic } from '../testing/lic.ts';
-import { schemaErrors, shippedSchemaPath } from '../testing/schema-validator.ts';
-import { catalogMeanings, termsMeanings } from './key-meanings.ts';
+import { lic } from '../../../testing/lic.ts';
+import { schemaErrors, shippedSchemaPath } from '../../../testing/schema-validator.ts';
 
 interface Node {
   readonly properties?: Readonly<Record<string, Node>>;

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { loadOrMakeIdentity } from '@lic/common/src/keys/key-files.ts';
+import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
-import { readServerConfig } from '../../config/server-config.ts';
-import { loadOrMakeIdentity } from '../../keys/key-files.ts';
-import { lic } from '../../testing/lic.ts';
-import { prepareTriadDirectory } from './triad-directory.ts';
+import { lic } from '../../../testing/lic.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -146,7 +146,7 @@ it('signs the sample terms of the examples if none are given', async () => {
   const options = { directory: directory.at('t'), basePort: 28_311, overrides: {} };
   const { license } = await prepareTriadDirectory(options);
   expect(license.servers).toHaveLength(3);
-  const terms = `${import.meta.dirname}/../../../../../examples/acme.terms.json`;
+  const terms = `${import.meta.dirname}/../../../../../../examples/acme.terms.json`;
   expect(await prepareTriadDirectory({ ...options, terms })).toMatchObject({ license, remarks: [] });
 });
 

@@ -1,20 +1,20 @@
 import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises';
+import { portIn } from '@lic/common/src/config/address.ts';
+import { readServerConfig } from '@lic/common/src/config/server-config.ts';
+import { siteTriadsMax } from '@lic/common/src/config/site-config.ts';
+import { firstConfigPath, siteMembers } from '@lic/common/src/config/site-members.ts';
+import { readIdentity } from '@lic/common/src/keys/key-files.ts';
 import { ed25519Scheme, parseLicense, parseTerms, signLicense } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/internal/api';
+import { siteView, surveyKeptMs } from '@lic/server/src/site/site-view.ts';
+import { fakeMachine } from '@lic/setup/src/testing/fake-machine.ts';
+import { chooseAddresses } from '@lic/setup/src/vendors/choose-addresses.ts';
+import { draftVendor } from '@lic/setup/src/vendors/draft-vendor.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { modeOf } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { portIn } from '../../config/address.ts';
-import { readServerConfig } from '../../config/server-config.ts';
-import { siteTriadsMax } from '../../config/site-config.ts';
-import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
-import { readIdentity } from '../../keys/key-files.ts';
-import { fakeMachine } from '../../testing/fake-machine.ts';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { chooseAddresses } from './choose-addresses.ts';
-import { draftVendor } from './draft-vendor.ts';
-import { siteView, surveyKeptMs } from './site-view.ts';
+import { InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 describe('the addresses of a new vendor', () => {
   const keys = ['k1', 'k2', 'k3'];

@@ -7,7 +7,7 @@ import { combineLicenses } from '@lic/core/internal';
 import type { ImportNote } from '@lic/flexnet';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const license = [
   '# Floating seats for Müller',

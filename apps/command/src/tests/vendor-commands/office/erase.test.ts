@@ -1,6 +1,6 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('erases an ended customer after a confirmation, and says what stays', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();

@@ -1,9 +1,9 @@
 import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { beforeEach, expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
-const guide = readFileSync(new URL('../../../../../docs/sell/from-another-system.md', import.meta.url), 'utf8');
+const guide = readFileSync(new URL('../../../../../../docs/sell/from-another-system.md', import.meta.url), 'utf8');
 const [sample] = /^customer,licensee.*?(?=```)/ms.exec(guide)!;
 const oldKey = /(?:[\dA-Z]{4}-){3}[\dA-Z]{4}/;
 

@@ -3,7 +3,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office } from '@lic/vendor';
 import { carryOutImport, planImport } from '@lic/vendor/internal';
 import { beforeEach, expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const keys = { ann: 'STUDIO-2024-10457', bo: '4929-1837-5561-0284', cy: '7F3K-99QX-M2LP-ZT4A' };
 

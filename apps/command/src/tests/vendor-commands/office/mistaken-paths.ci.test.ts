@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const value = '0123456789abcdef'.repeat(4);
 const sale = ['sell', 'acme', '--product', 'studio=1', '--for', '6m'];

@@ -3,7 +3,7 @@ import { PassThrough } from 'node:stream';
 import { parseLicense } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { requestIn } from '@lic/vendor-commands/src/office/read-request.ts';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
-import { requestIn } from './read-request.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('issues a license for what lic identity prints', async () => {
   await using directory = await TemporaryDirectory.make();

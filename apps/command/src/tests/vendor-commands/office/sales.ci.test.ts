@@ -3,7 +3,7 @@ import { keyIdOf } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Activations, Office } from '@lic/vendor';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('a clerk sells, renews, releases and refunds without the signing key', async () => {
   await using directory = await TemporaryDirectory.make();

@@ -1,12 +1,12 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
 import { sha256Hex } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, Shop } from '@lic/vendor';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { Questions } from '../../site/setup/questions.ts';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it('lic office orders says what accepting an order would take away', async () => {
   await using directory = await TemporaryDirectory.make();

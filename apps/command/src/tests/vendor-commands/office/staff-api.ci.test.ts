@@ -9,7 +9,7 @@ import { ws } from '@lic/transport-ws';
 import { Office, Sales, Shop } from '@lic/vendor';
 import { OfficeService } from '@lic/vendor/service';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 afterEach(() => {
   vi.useRealTimers();

@@ -2,8 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { hostHere } from '@lic/client/node';
 import { parseRequest } from '@lic/vendor';
 import { afterEach, expect, it, vi } from 'vitest';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import { lic } from '../../../testing/lic.ts';
 
 afterEach(() => {
   vi.unstubAllEnvs();

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { commitAll, git as gitIn, hasGit } from '@lic/support/git';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 it.skipIf(!hasGit)('two clerks lose no order (needs git)', { timeout: 120_000 }, async () => {
   await using directory = await TemporaryDirectory.make();

@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
+import { readTermsFile } from '@lic/common/src/keys/license-input.ts';
 import { parseTerms } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { readTermsFile } from '../../keys/license-input.ts';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../testing/lic.ts';
 
 const key = 'ed25519:gTl3Dqh9F19Wo1Rmw0x-zMuNipG07jeiXfYPW4_Js5Q';
 const yaml = `vendor: acme

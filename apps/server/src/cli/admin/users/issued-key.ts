@@ -1,8 +1,8 @@
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readText } from '@lic/common/src/files/read-file.ts';
+import { isRegularFile } from '@lic/common/src/keys/key-files.ts';
 import { parsePersonalKey, personalPublicKeyOf } from '@lic/core/internal';
 import type { AskUsers, KeyTerms } from '@lic/http-api/internal/users';
-import { fileKinds } from '../../../files/file-kinds.ts';
-import { readText } from '../../../files/read-file.ts';
-import { isRegularFile } from '../../../keys/key-files.ts';
 import { isSameValidity } from '../validity.ts';
 
 interface Wanted {

@@ -1,8 +1,8 @@
+import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, type Ask, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
 import { allUserKeys } from '@lic/http-api/internal/users';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
-import { plain, print, printTable, style } from '../../../output/print.ts';
-import { momentText } from '../../../output/readable.ts';
-import { type AdminOptions, type Ask, administering, printAnswer } from '../admin.ts';
 import { askingUsers, warnOfLicenseKey } from './user-requests.ts';
 
 type User = VerbResult<'userKeys'>['users'][number];

@@ -1,10 +1,10 @@
+import { plain, print, printTable } from '@lic/common/src/output/print.ts';
+import { momentText } from '@lic/common/src/output/readable.ts';
+import { type AdminOptions, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type AskUsers, findLeavers, removeUsers } from '@lic/http-api/internal/users';
 import { LicError } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/internal/api';
-import { plain, print, printTable } from '../../../output/print.ts';
-import { momentText } from '../../../output/readable.ts';
-import { usageError } from '../../../system/usage-error.ts';
-import { type AdminOptions, administering, printAnswer } from '../admin.ts';
 import { assertNoStaffOptions, readStaffFile, type StaffOptions } from './staff-file.ts';
 import { askingUsers, keysText, warn, warnOfLicenseKey, withProgress } from './user-requests.ts';
 

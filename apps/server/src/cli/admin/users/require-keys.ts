@@ -1,4 +1,4 @@
-import { type AdminOptions, administering, printAnswer } from '../admin.ts';
+import { type AdminOptions, administering, printAnswer } from '@lic/common/src/remote/admin.ts';
 import { askingUsers } from './user-requests.ts';
 
 /** `lic user require on|off`. The active setting is not sent again, so that it leaves no entry in the log. */

@@ -1,11 +1,11 @@
+import { fileKinds } from '@lic/common/src/files/file-kinds.ts';
+import { readBytes, subjectOf } from '@lic/common/src/files/read-file.ts';
+import { plain, printError } from '@lic/common/src/output/print.ts';
+import { markedColumnText } from '@lic/common/src/system/marked-columns.ts';
+import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { RowChoice } from '@lic/http-api/internal';
 import { decodeSheet, readStaffList } from '@lic/http-api/internal/users';
 import { plural } from '@lic/interfaces/internal';
-import { fileKinds } from '../../../files/file-kinds.ts';
-import { readBytes, subjectOf } from '../../../files/read-file.ts';
-import { plain, printError } from '../../../output/print.ts';
-import { markedColumnText } from '../../../system/marked-columns.ts';
-import { usageError } from '../../../system/usage-error.ts';
 import { warn } from './user-requests.ts';
 
 /** One wrong column may cause a warning for each row. */

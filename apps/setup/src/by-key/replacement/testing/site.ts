@@ -2,7 +2,7 @@
 // and M5 Recovery.
 import { addLicenses, ed25519Scheme, type License, parseLicense, splitLicenses } from '@lic/core';
 import { licenseEndMs } from '@lic/core/internal';
-import type { StoredInstance } from '../../../backup/stored-instance.ts';
+import type { StoredInstance } from '@lic/server/src/backup/stored-instance.ts';
 import type { Sighting } from '../facts.ts';
 import { keysOf } from '../lineage.ts';
 

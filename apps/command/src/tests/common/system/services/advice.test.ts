@@ -1,10 +1,10 @@
+import { siteCommand } from '@lic/common/src/system/services/standard-place.ts';
+import { windowsServices } from '@lic/common/src/system/services/windows.ts';
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
+import { newInstanceAdvice } from '@lic/server/src/cli/admin/stay-stopped.ts';
+import { notResponding, startCommand } from '@lic/server/src/site/start-command.ts';
+import { adviceText } from '@lic/setup/src/by-key/replacement/advice-text.ts';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { newInstanceAdvice } from '../../cli/admin/stay-stopped.ts';
-import { adviceText } from '../../site/by-key/replacement/advice-text.ts';
-import { notResponding, startCommand } from '../../site/setup/start-command.ts';
-import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
-import { siteCommand } from './standard-place.ts';
-import { windowsServices } from './windows.ts';
 
 describe('advice on Windows', () => {
   // Without a drive, these paths are absolute on every system.

@@ -4,9 +4,9 @@ import type { Connection } from '@lic/interfaces';
 import { LicProcess } from '@lic/support/lic-process';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { tamperingRelay } from '../../testing/tampering-relay.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import { lic } from '../../../../testing/lic.ts';
+import { tamperingRelay } from '../../../../testing/tampering-relay.ts';
 
 let triad: InProcessTriad;
 /** The address of the only server. */

@@ -1,6 +1,6 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 it('lic recover says what a flipped bit loses, and names its copy of the log', async () => {
   await using site = await InProcessTriad.start([compare], { profile: 'lan' }, { isSingle: true });

@@ -1,11 +1,11 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { Questions } from '@lic/common/src/command-line/questions.ts';
 import { firstDayText } from '@lic/core/internal';
 import { until } from '@lic/support/waiting';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import { run } from '../../main.ts';
-import { Questions } from '../../site/setup/questions.ts';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { run } from '../../../../main.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 const timeout = 60_000;
 const day = (fromToday: number): string => new Date(Date.now() + fromToday * 86_400_000).toISOString().slice(0, 10);

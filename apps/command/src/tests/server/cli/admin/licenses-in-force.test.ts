@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
+import { failAt } from '@lic/common/src/testing/failing-files.ts';
 import { expect, it } from 'vitest';
-import { failAt } from '../../testing/failing-files.ts';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 it('lic license get never changes or removes a file that is there', { tags: 'slow' }, async () => {
   await using site = await InProcessTriad.start([compare], {}, { isSingle: true });

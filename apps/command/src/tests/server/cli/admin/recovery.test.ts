@@ -1,9 +1,9 @@
 import { readdir } from 'node:fs/promises';
 import type { Connection } from '@lic/interfaces';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import type { Printed } from '../../testing/lic.ts';
-import { tamperingRelay } from '../../testing/tampering-relay.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import type { Printed } from '../../../../testing/lic.ts';
+import { tamperingRelay } from '../../../../testing/tampering-relay.ts';
 
 /** Formed by `lic1` and `lic2`. `lic3` never starts. */
 let triad: InProcessTriad;

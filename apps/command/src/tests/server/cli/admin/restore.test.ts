@@ -1,9 +1,9 @@
 import { existsSync, rmSync } from 'node:fs';
+import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
+import { simulatedService } from '@lic/common/src/testing/simulated-service.ts';
 import { expect, it } from 'vitest';
-import { fakeServiceManager } from '../../testing/fake-service-manager.ts';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { simulatedService } from '../../testing/simulated-service.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 it("lic restore changes nothing without --yes, and protects a service's directory first", {
   tags: 'slow',

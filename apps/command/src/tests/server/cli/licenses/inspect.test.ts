@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 const keys = ['gTl3Dqh9F19Wo1Rmw0x-zMuNipG07jeiXfYPW4_Js5Q', '7UkoxijRwsbq6QM4kFmVYSlZJzpcY_k2NsFGFKyHN9E'];
 const serversWith = (key = keys[0]) => [{ rank: 1, name: 'only', address: 'tcp://lic1:7411', key: `ed25519:${key}` }];

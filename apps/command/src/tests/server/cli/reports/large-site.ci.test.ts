@@ -1,15 +1,15 @@
 import { writeFile } from 'node:fs/promises';
+import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-list.ts';
 import { LicError } from '@lic/interfaces';
 import type { Usage } from '@lic/protocol/api';
+import { TriadLink } from '@lic/server/src/cli/admin/triad-link.ts';
+import { wholeSummary } from '@lic/server/src/cli/reports/figure-source.ts';
+import { strayLimits } from '@lic/server/src/cli/reports/stray-lines.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { CapacityReport } from '@lic/usage';
 import { expect, it } from 'vitest';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
-import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
-import { TriadLink } from '../admin/triad-link.ts';
-import { wholeSummary } from './figure-source.ts';
-import { strayLimits } from './stray-lines.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 it('lists all features of a large license, by fetching pages', async () => {
   const features = Array.from({ length: 2_100 }, (_, at) => ({ name: `f${at}`, version: '1.0', count: 1 }));

@@ -3,9 +3,9 @@ import { fileURLToPath } from 'node:url';
 import { chainRecord, chainStart } from '@lic/core/internal';
 import { modeOf, TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 
-const example = fileURLToPath(new URL('../../../../../examples/usage-record', import.meta.url));
+const example = fileURLToPath(new URL('../../../../../../../examples/usage-record', import.meta.url));
 const vendor = `${example}/vendor.pub`;
 const files = (await readdir(example)).filter((name) => name.endsWith('.jsonl')).sort();
 const [first = '', second = ''] = await Promise.all(files.map((name) => readFile(`${example}/${name}`, 'utf8')));

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 const incidents = [
   { code: 'LICENSE_SUPERSEDED', text: 'License a is in force, although license b has superseded it.' },

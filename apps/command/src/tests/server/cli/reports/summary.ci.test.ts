@@ -1,7 +1,7 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { smallRecord } from '@lic/server/src/cli/reports/figure-source.ts';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
-import { smallRecord } from './figure-source.ts';
+import { lic } from '../../../../testing/lic.ts';
 import { continued, grant } from './summary.test.fixture.ts';
 
 it('answers a large record from its summaries and says so, but verifies it on request', async () => {

@@ -2,9 +2,9 @@ import { appendFile, cp } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { chainRecord } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 
-export const example = fileURLToPath(new URL('../../../../../examples/usage-record', import.meta.url));
+export const example = fileURLToPath(new URL('../../../../../../../examples/usage-record', import.meta.url));
 
 /** The example record, continued for two days with these records. */
 export async function continued(...records: readonly object[]): Promise<TemporaryDirectory> {

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 import { continued, example, grant } from './summary.test.fixture.ts';
 
 const policy = `policy: 1

@@ -1,16 +1,16 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
+import { expectGenerated } from '@lic/common/src/testing/generated-part.ts';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { summaryTables } from '@lic/protocol/internal';
 import { execFileSync } from '@lic/support/children';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { adviceReasons, recordCsvColumns, summaryColumns } from '@lic/usage/internal';
 import { describe, expect, it } from 'vitest';
-import { expectGenerated } from '../../testing/generated-part.ts';
-import { lic } from '../../testing/lic.ts';
+import { lic } from '../../../../testing/lic.ts';
 
-const root = fileURLToPath(new URL('../../../../../', import.meta.url));
+const root = fileURLToPath(new URL('../../../../../../../', import.meta.url));
 const guide = readFileSync(`${root}docs/run/seats/usage.md`, 'utf8');
 const reference = readFileSync(`${root}docs/reference/usage-record.md`, 'utf8');
 const example = `${root}examples/usage-record`;

@@ -5,8 +5,8 @@ import { connect, type TLSSocket } from 'node:tls';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { lic } from '../../testing/lic.ts';
-import { serverDirectory } from '../../testing/server-directory.ts';
+import { lic } from '../../../../testing/lic.ts';
+import { serverDirectory } from '../../../../testing/server-directory.ts';
 
 const timeout = 120_000;
 

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 const times = <Item>(length: number, itemAt: (at: number) => Item): Item[] =>
   Array.from({ length }, (_, at) => itemAt(at));

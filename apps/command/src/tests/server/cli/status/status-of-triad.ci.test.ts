@@ -1,11 +1,11 @@
 import { rename, writeFile } from 'node:fs/promises';
+import { loadOrMakeIdentity } from '@lic/common/src/keys/key-files.ts';
 import { LicError, type TransportFactory } from '@lic/interfaces';
 import { freeBasePort } from '@lic/support/free-ports';
 import { tcp } from '@lic/transport-tcp';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { loadOrMakeIdentity } from '../../keys/key-files.ts';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { lic } from '../../testing/lic.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
+import { lic } from '../../../../testing/lic.ts';
 
 const timeout = 90_000;
 const { names } = InProcessTriad;

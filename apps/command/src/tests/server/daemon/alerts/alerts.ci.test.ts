@@ -1,12 +1,17 @@
 import { writeFile } from 'node:fs/promises';
+import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
+import { loadOrMakeCertificate } from '@lic/common/src/keys/certificate.ts';
+import { greetingName } from '@lic/server/src/daemon/alerts/email.ts';
+import {
+  sampleAlert as alert,
+  channelsOf,
+  startMailServer,
+  startWebhook,
+} from '@lic/server/src/testing/alert-receivers.ts';
 import type { Alert } from '@lic/server-app';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { parseServerConfig } from '../../config/server-config.ts';
-import { loadOrMakeCertificate } from '../../keys/certificate.ts';
-import { sampleAlert as alert, channelsOf, startMailServer, startWebhook } from '../../testing/alert-receivers.ts';
-import { InProcessTriad } from '../../testing/in-process-triad.ts';
-import { greetingName } from './email.ts';
+import { InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 const timeout = 90_000;
 const addresses = { from: 'lic@example.com', to: ['ann@example.com'] };

@@ -1,18 +1,18 @@
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
+import { carriedBackupPath } from '@lic/common/src/config/data-paths.ts';
+import { printedBy } from '@lic/common/src/testing/printed.ts';
 import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
+import { readBackup } from '@lic/server/src/backup/read-backup.ts';
+import { lockDataDirectory } from '@lic/server/src/daemon/data-lock.ts';
+import { checkNotMoving } from '@lic/server/src/daemon/unfinished-move.ts';
+import { restoreOwnData, saveOwnData } from '@lic/setup/src/by-key/replacement/carried-data.ts';
+import { leaveEtcd, moveDataAside } from '@lic/setup/src/by-key/replacement/server-files.ts';
 import { expect, it } from 'vitest';
-import { carriedBackupPath } from '../../../config/data-paths.ts';
-import { lockDataDirectory } from '../../../daemon/data-lock.ts';
-import { checkNotMoving } from '../../../daemon/unfinished-move.ts';
-import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
-import { printedBy } from '../../../testing/printed.ts';
-import { readBackup } from '../../backup/read-backup.ts';
-import { restoreOwnData, saveOwnData } from './carried-data.ts';
-import { leaveEtcd, moveDataAside } from './server-files.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 const features = [
   compare,

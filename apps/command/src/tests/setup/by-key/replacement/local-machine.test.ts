@@ -1,7 +1,7 @@
+import { services } from '@lic/common/src/system/services/this-system.ts';
+import { LocalMachine } from '@lic/setup/src/by-key/replacement/local-machine.ts';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { services } from '../../../system/services/this-system.ts';
-import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
-import { LocalMachine } from './local-machine.ts';
+import { compare, InProcessTriad } from '../../../../testing/in-process-triad.ts';
 
 it('gives up on a silent server that it has started, unless it has stopped it since', { tags: 'slow' }, async () => {
   const stopService = vi.spyOn(services, 'stop').mockReturnValue();

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
+import * as requests from '@lic/common/src/remote/requests.ts';
 import { LicError } from '@lic/interfaces';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { LicProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
-import * as requests from '../../../remote/requests.ts';
-import { lic } from '../../../testing/lic.ts';
+import { lic } from '../../../../../testing/lic.ts';
 
 let vendor: HostingVendor;
 let customers = 0;
