@@ -24,7 +24,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'reserve seats for a team': /seats\/policy/,
   'single sign-on': /seats\/sign-in/,
   'server is down': /run\/failures/,
-  'high availability': /run\/(setup|triad)|sell\/service|architecture/,
+  'high availability': /run\/setup|sell\/service|architecture/,
   triad: /run\/triad/,
   'hardware requirements': /run\/sizing|reference\/systems/,
   docker: /run\/containers|install.html#containers/,

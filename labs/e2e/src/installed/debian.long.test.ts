@@ -96,7 +96,7 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
   });
 
   it("serves a vendor's office that is set up as the manual says", async () => {
-    const page = '/usr/share/doc/lic/manual/docs/reference/office-service.md';
+    const page = '/usr/share/doc/lic/manual/docs/sell/service.md';
     const [, script] = /```sh systemd\n(.*?)```/s.exec(await system.sh(`cat ${page}`)) ?? [];
     await system.sh(`set -e; cd /root/vendor\n${script}`);
     await using service = await system.startUnit('lic-office');
