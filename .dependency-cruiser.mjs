@@ -1,5 +1,6 @@
 import {
   browserPackages,
+  contracts,
   importOrder,
   mayImport,
   testFile,
@@ -109,6 +110,27 @@ export default {
       severity: 'error',
       from: { path: '^packages/interfaces/src/', pathNot: testFile },
       to: { pathNot: '^packages/interfaces/src/' },
+    },
+    {
+      name: 'only-contracts',
+      comment:
+        'A helper belongs in the package that it relates to, or in `@lic/runtime/internal/…`. List a new contract in tooling/boundaries/table.mjs.',
+      severity: 'error',
+      from: { pathNot: testFile },
+      to: {
+        path: '^packages/interfaces/src/',
+        pathNot: `^packages/interfaces/src/(index|internal|${contracts.join('|')})[.]ts$`,
+      },
+    },
+    {
+      name: 'pure-packages',
+      comment: 'These packages are deterministic. Of `@lic/runtime`, they import only helpers without clocks or I/O.',
+      severity: 'error',
+      from: { path: '^packages/(core|protocol)/src/', pathNot: testFile },
+      to: {
+        path: '^packages/shared/runtime/',
+        pathNot: '/src/internal/(collections|durations|input|text)[.]ts$',
+      },
     },
     {
       name: 'browser-packages-without-node',

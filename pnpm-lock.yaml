@@ -997,6 +997,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/shared/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
@@ -1125,6 +1128,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../shared/runtime
       '@noble/hashes':
         specifier: 2.4.0
         version: 2.4.0
@@ -1163,13 +1169,13 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
       ldapts:
         specifier: 8.2.0
         version: 8.2.0
     devDependencies:
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../../shared/runtime
       '@lic/support':
         specifier: workspace:*
         version: link:../../../labs/support
@@ -1189,6 +1195,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
@@ -1273,9 +1282,6 @@ importers:
 
   packages/interfaces:
     devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -1289,6 +1295,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../shared/runtime
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -1396,6 +1405,9 @@ importers:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../../test-tools/testkit
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -1438,6 +1450,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       jschardet:
         specifier: 4.1.0
         version: 4.1.0
@@ -1539,6 +1554,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
     devDependencies:
       pnpm:
         specifier: 10.34.9

@@ -22,7 +22,11 @@ export default {
       'crypto/web': '../core/src/crypto/web.ts',
     },
     platform: 'neutral',
-    noExternal: [/^@lic\/((core|protocol)(\/internal)?|runtime\/internal\/async)$/, /^zod/, /^#compile$/],
+    noExternal: [
+      /^@lic\/((core|protocol)(\/internal)?|runtime\/internal\/(async|collections|durations|input|text))$/,
+      /^zod/,
+      /^#compile$/,
+    ],
   }),
   esbuildPlugins: [smallSchemas(root), narrowIndex(root), fewChunks, checkedSchemas(root)],
 };

@@ -67,6 +67,12 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'apps/setup/src/commands.ts': ['export {};'],
   'apps/server/src/commands.ts': ["import '@lic/setup/commands';", 'server-imports'],
   'apps/jobs/src/commands.ts': ["import '@lic/server/commands';", 'jobs-imports'],
+  'packages/interfaces/src/heap.ts': ['export {};'],
+  'packages/interfaces/src/logger.ts': ["import './heap.ts';", 'only-contracts'],
+  'packages/shared/runtime/src/index.ts': ['export {};'],
+  'packages/shared/runtime/src/internal/text.ts': ['export {};'],
+  'packages/core/src/words.ts': ["import '@lic/runtime/internal/text';"],
+  'packages/core/src/ticks.ts': ["import '@lic/runtime';", 'pure-packages'],
 };
 
 /** Makes each package of the sample importable by its name, with an entry point for each of its source files. */

@@ -9,11 +9,11 @@ export const mayImport = {
   'packages/shared/metrics': [],
   'packages/interfaces': [],
   'packages/shared/runtime': ['packages/interfaces'],
-  'packages/shared/text': ['packages/interfaces'],
-  'packages/core': ['packages/interfaces'],
+  'packages/shared/text': ['packages/interfaces', 'packages/shared/runtime'],
+  'packages/core': ['packages/interfaces', 'packages/shared/runtime'],
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
-  'packages/integrations/directory-ldap': ['packages/interfaces'],
+  'packages/integrations/directory-ldap': ['packages/interfaces', 'packages/shared/runtime'],
   'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets', 'packages/shared/runtime'],
   'packages/shared/replication': ['packages/interfaces', 'packages/shared/runtime'],
   'packages/shared/sockets': ['packages/interfaces', 'packages/shared/overload', 'packages/shared/runtime'],
@@ -24,8 +24,8 @@ export const mayImport = {
     'packages/shared/sockets',
     'packages/shared/runtime',
   ],
-  'packages/test-tools/testkit': ['packages/interfaces'],
-  'packages/protocol': ['packages/interfaces', 'packages/core'],
+  'packages/test-tools/testkit': ['packages/interfaces', 'packages/shared/runtime'],
+  'packages/protocol': ['packages/interfaces', 'packages/core', 'packages/shared/runtime'],
   'packages/client': [
     'packages/interfaces',
     'packages/protocol',
@@ -40,7 +40,12 @@ export const mayImport = {
     'packages/shared/runtime',
     'packages/shared/text',
   ],
-  'packages/integrations/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
+  'packages/integrations/flexnet': [
+    'packages/interfaces',
+    'packages/protocol',
+    'packages/core',
+    'packages/shared/runtime',
+  ],
   'packages/vendor-side/vendor-office': [
     'packages/interfaces',
     'packages/shared/overload',
@@ -272,6 +277,7 @@ export const mayImport = {
     'packages/consensus',
     'packages/core',
     'packages/interfaces',
+    'packages/shared/runtime',
     'packages/test-tools/testkit',
   ],
   'examples/browser-compare': ['packages/client', 'packages/transport-ws'],
@@ -394,6 +400,28 @@ export const testsOfExamplesMayImport = [
     (directory) => !/^(examples|labs)\//.test(directory) && directory !== 'packages/test-tools/simulator',
   ),
   'labs/support',
+];
+
+/** The files of `@lic/interfaces`. Each defines a contract, or errors that the contracts prescribe. */
+export const contracts = [
+  'cause',
+  'consensus',
+  'consensus-errors',
+  'directory',
+  'error-codes',
+  'errors',
+  'file-system',
+  'heartbeat-timing',
+  'http-exchange',
+  'identity-provider',
+  'log-store',
+  'logger',
+  'name-lookup',
+  'peer-network',
+  'runtime',
+  'signature-scheme',
+  'state-machine',
+  'transport',
 ];
 
 /** Packages that also run in a browser: only their files `node.ts` and directories `node/` may import `node:`. */

@@ -1,5 +1,5 @@
 // @module-tag long
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll } from 'vitest';
 import { releasedClients } from './clients/released.ts';

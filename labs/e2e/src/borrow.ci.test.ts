@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createClient, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { consoleSteps, patternOf } from '@lic/support/console-blocks';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { type FaultKind, faultKinds } from './nemesis/plan.ts';
 
 /** The options of the command line. */

@@ -5,7 +5,7 @@ import { loadavg } from 'node:os';
 import { assertQuiet, commitMeasured, type Machine, machineFacts } from '@lic/bench/report/machine';
 import { missingForFaultLab } from '@lic/fault-lab/requirements';
 import { errorMessage } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { checkSoak } from './checker/soak-checker.ts';
 import { measureCurve } from './curves/curves.ts';
 import { type CurvesLine, readCurves } from './curves/curves-record.ts';

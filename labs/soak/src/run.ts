@@ -1,7 +1,7 @@
 import { type NemesisLabParts, withNemesis } from '@lic/fault-lab/lab';
 import type { Episode } from '@lic/fault-lab/nemesis/plan';
 import { recover } from '@lic/fault-lab/recovery';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { licCommand } from '@lic/support/lic-process';
 import { sharedMs } from '@lic/support/process-usage';
 import { serverNames } from '@lic/support/triad-under-test';

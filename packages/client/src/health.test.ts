@@ -1,6 +1,6 @@
 import { LicError, type Runtime, type TransportFactory } from '@lic/interfaces';
-import { NameCache } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { NameCache } from '@lic/runtime/internal/name-lookup';
 import { expect, test } from 'vitest';
 import { createClient } from './client.ts';
 import { servedProduct } from './testing/product.ts';

@@ -1,6 +1,3 @@
-import { isLicError } from './errors.ts';
-import { systemErrorKind } from './system-errors.ts';
-
 /** What a sentence for people says, as data. Programs decide by the cause, since the sentence may be reworded. */
 export interface Cause<Code extends string = string> {
   readonly code: Code;
@@ -32,9 +29,3 @@ export type TroubleCode =
   | 'SHARED_LOG_REFUSED'
   | 'SHARED_LOG_REPLACED'
   | 'OTHER';
-
-/** The cause of a trouble that an error has brought about, and that ends once a retry succeeds. */
-export function troubleCauseOf(error: unknown): Cause<'DISK_FULL' | 'OTHER'> {
-  if (isLicError(error, 'STORE_FULL') || systemErrorKind(error) === 'noSpace') return { code: 'DISK_FULL' };
-  return error instanceof Error && error.cause !== undefined ? troubleCauseOf(error.cause) : { code: 'OTHER' };
-}

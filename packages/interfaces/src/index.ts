@@ -51,8 +51,7 @@ export type {
   Vote,
 } from './log-store.ts';
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
-export { type LookupFailure, type LookupListener, lookupFailureOf } from './name-lookup/lookup.ts';
-export type { LookupOptions } from './name-lookup/name-cache.ts';
+export { type LookupFailure, type LookupListener, type LookupOptions, lookupFailureOf } from './name-lookup.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
 export type { Processes, Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';

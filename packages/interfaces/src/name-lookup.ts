@@ -1,25 +1,20 @@
-import { isLicError } from '../errors.ts';
-import type { Runtime, Timer } from '../runtime.ts';
-
-/** Limits of name lookups. */
-export const lookupLimits = {
-  /** How long a dial waits for the resolver: glibc asks three name servers twice, for 5 s each. */
-  lookupMsMax: 30_000,
-  /** How long a dial waits if the name has a previous answer. A lookup that takes longer is slow. */
-  waitMs: 200,
-  /** How long the answer of a slow lookup is used without asking again. */
-  slowAnswerMs: 10_000,
-  /**
-   * How long the lookup of a name that nobody needs yet is delayed, unless the resolver is quick. A running lookup
-   * would delay Node's exit.
-   */
-  prefetchDelayMs: 30_000,
-  /** How many answers are kept. */
-  names: 1_024,
-} as const;
+import { isLicError } from './errors.ts';
+import type { Runtime } from './runtime.ts';
 
 /** Called with `started` when a connection begins to wait for the resolver, and then once with the outcome. */
 export type LookupListener = (state: 'started' | 'resolved' | 'failed') => void;
+
+/** How one caller waits for a name. */
+export interface LookupOptions {
+  readonly runtime: Pick<Runtime, 'setTimer'>;
+  readonly signal?: AbortSignal | undefined;
+  /**
+   * The longest wait for the resolver. Default: 30 s. The lookup itself continues, and its answer serves
+   * the next caller.
+   */
+  readonly lookupMsMax?: number | undefined;
+  readonly onLookup?: LookupListener | undefined;
+}
 
 /**
  * Why a name has no address.
@@ -33,24 +28,4 @@ export type LookupFailure = 'name-unknown' | 'resolver-failed' | 'resolver-slow'
 export function lookupFailureOf(error: unknown): LookupFailure | undefined {
   const failure = isLicError(error) ? (error.details['lookup'] as LookupFailure | undefined) : undefined;
   return failure ?? (error instanceof Error ? lookupFailureOf(error.cause) : undefined);
-}
-
-/** A timeout for a server. It stops while a name is looked up, and starts again afterwards. */
-export interface ServerTimer extends Timer {
-  readonly onLookup: LookupListener;
-}
-
-/** Starts a {@link ServerTimer}. */
-export function setServerTimer(runtime: Pick<Runtime, 'setTimer'>, delayMs: number, callback: () => void): ServerTimer {
-  let timer: Timer | undefined = runtime.setTimer(delayMs, callback);
-  return {
-    onLookup(state) {
-      timer?.cancel();
-      if (timer !== undefined && state !== 'started') timer = runtime.setTimer(delayMs, callback);
-    },
-    cancel() {
-      timer?.cancel();
-      timer = undefined;
-    },
-  };
 }

@@ -1,6 +1,6 @@
 import type { HttpHandler } from './http-exchange.ts';
 import type { Logger } from './logger.ts';
-import type { LookupListener } from './name-lookup/lookup.ts';
+import type { LookupListener } from './name-lookup.ts';
 import type { Runtime } from './runtime.ts';
 
 /**

@@ -7,7 +7,7 @@ import {
   Option,
   type OptionValues,
 } from '@commander-js/extra-typings';
-import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces/internal';
+import { doubtAboutNumber, readDate, readNumber } from '@lic/runtime/internal/input';
 import { services } from '../system/services/this-system.ts';
 import type { CountArgument, CountOptions } from './feature-counts.ts';
 import { waitMsMax } from './seat-options.ts';

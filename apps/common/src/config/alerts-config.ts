@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import { noticeCodes, noticeSeverities } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 

@@ -1,4 +1,4 @@
-import { doubtAboutNumber, readNumber } from '@lic/interfaces/internal';
+import { doubtAboutNumber, readNumber } from '@lic/runtime/internal/input';
 import * as z from 'zod';
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };

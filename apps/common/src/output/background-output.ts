@@ -1,6 +1,7 @@
 // Output of processes that serve or hold seats. They must never wait for a reader, or they would miss heartbeats.
-import { plural } from '@lic/interfaces/internal';
+
 import { runtime } from '@lic/runtime';
+import { plural } from '@lic/runtime/internal/text';
 import { LineBuffer, type LineBufferOptions } from './line-buffer.ts';
 import type { WriteFailure } from './write-failure.ts';
 import { WriterThread } from './writer-thread.ts';

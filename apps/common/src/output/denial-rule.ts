@@ -1,5 +1,5 @@
-import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
+import { plural } from '@lic/runtime/internal/text';
 import { readLicenseRule, type StoredTerm } from './stored-wording.ts';
 
 /** What was denied, and what its license counts. */

@@ -1,5 +1,5 @@
-import { plural } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
+import { plural } from '@lic/runtime/internal/text';
 import { denialRuleLine } from './denial-rule.ts';
 import { plain } from './print.ts';
 import { spanText } from './readable.ts';

@@ -1,6 +1,6 @@
 import { featureEndMs, featureStartMs, type LicenseFeature } from '@lic/core';
 import { describeFeature, endText, featureGraceEndMs } from '@lic/core/internal';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { coverageTexts } from './coverage.ts';
 import { plain, print, printTable, style } from './print.ts';
 import { momentText } from './readable.ts';

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { stripVTControlCharacters, styleText } from 'node:util';
-import { plain, visible } from '@lic/interfaces/internal';
+import { plain, visible } from '@lic/runtime/internal/text';
 import { backgroundOutput } from './background-output.ts';
 import type { LineBuffer } from './line-buffer.ts';
 import { isClosedPipe, type WriteFailure, writeFailureOf } from './write-failure.ts';

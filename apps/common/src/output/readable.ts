@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 
 const secondMs = 1_000;
 

@@ -1,7 +1,7 @@
 // How every command that needs stopped servers finds out whether they are.
 import { lookup } from 'node:dns/promises';
 import { createConnection } from 'node:net';
-import { fixedResolver } from '@lic/interfaces/internal';
+import { fixedResolver } from '@lic/runtime/internal/name-lookup';
 import { hasHostAndPort, hostIn, portIn } from '../config/address.ts';
 import type { CheckedConnection } from './checked-connection.ts';
 import { connect } from './requests.ts';

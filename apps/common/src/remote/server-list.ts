@@ -5,7 +5,7 @@ import type { ClientOptions, TrustOptions } from '@lic/client';
 import { parseServers, parseSetting, type Setting } from '@lic/client/node';
 import { pastedSecret } from '@lic/core/internal';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
-import { environmentProject } from '@lic/interfaces/internal';
+import { environmentProject } from '@lic/runtime/internal/input';
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
 import { hasHostAndPort, isDialable, requireTransports } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';

@@ -1,5 +1,5 @@
 import { generateKeyPairSync } from 'node:crypto';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import forge from 'node-forge';
 
 /** A certificate and its private key, in PEM. */

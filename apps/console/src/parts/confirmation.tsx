@@ -1,6 +1,6 @@
 import { errorCode } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
+import { plain } from '@lic/runtime/internal/text';
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';

@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import { protocolLimits } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { nowMs } from '../page/clock.ts';
 import { Badge } from './blocks.tsx';
 import { Moment } from './texts.tsx';

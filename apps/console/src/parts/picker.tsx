@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { useEffect, useId, useState } from 'preact/hooks';
 
 /** With more options than this the user types, and gets suggestions. */

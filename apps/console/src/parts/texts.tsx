@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { nowMs } from '../page/clock.ts';
 import { connection } from '../page/connection.ts';
 import { linkTo } from '../page/route.ts';

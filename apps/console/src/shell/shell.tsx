@@ -1,6 +1,6 @@
 import type { StatusEvent } from '@lic/http-api/internal';
 import { errorMessage } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { allPools, useUnlistedPools } from '../page/all-pools.ts';
 import { drafts, hasLostAccess } from '../page/author.ts';

@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 
 const format = new Intl.NumberFormat('en', { maximumFractionDigits: 1 });
 

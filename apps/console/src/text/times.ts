@@ -1,4 +1,4 @@
-import { dayMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, minuteMs } from '@lic/runtime/internal/durations';
 import { countText, numberText } from './numbers.ts';
 
 export const userZone = browserZone();

@@ -21,10 +21,10 @@ import { homeDirectory } from '@lic/common/src/system/own-user.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { VendorKeys } from '@lic/core';
 import { errorCode, isLicError } from '@lic/interfaces';
-import { plural, pluralForm } from '@lic/interfaces/internal';
 import { protocolLimits } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
 import { ignoreSecret, protectSecret } from '@lic/runtime/internal/files';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { attempt, say } from './attempt.ts';
 
 /** Options that locate a borrow file: `--file`, else a file named after the feature in the borrow directory. */

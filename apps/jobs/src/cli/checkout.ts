@@ -3,8 +3,8 @@ import { denialLines, withWaitHint } from '@lic/common/src/output/denial.ts';
 import { plain, print, printError, printInBackground, style } from '@lic/common/src/output/print.ts';
 import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { plural } from '@lic/runtime/internal/text';
 import {
   type GrantFacts,
   grantedLine,

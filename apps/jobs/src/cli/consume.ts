@@ -4,7 +4,7 @@ import { momentText } from '@lic/common/src/output/readable.ts';
 import { type LocalLicenseOptions, seatClient } from '@lic/common/src/remote/seat-client.ts';
 import type { ConnectOptions } from '@lic/common/src/remote/server-list.ts';
 import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { attempt, say } from './attempt.ts';
 
 /** Options of `lic consume`. */

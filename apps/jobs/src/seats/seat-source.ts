@@ -2,7 +2,7 @@ import type { SeatRequest } from '@lic/common/src/command-line/seat-options.ts';
 import type { LocalLicenseOptions } from '@lic/common/src/remote/seat-client.ts';
 import type { ConnectOptions, Purpose } from '@lic/common/src/remote/server-list.ts';
 import { errorMessage, isLicError, type Runtime } from '@lic/interfaces';
-import { environmentProject } from '@lic/interfaces/internal';
+import { environmentProject } from '@lic/runtime/internal/input';
 import { takeFromAgent } from './agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from './agent-socket-path.ts';
 import type { SeatClient } from './client-seats.ts';

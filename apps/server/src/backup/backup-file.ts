@@ -8,10 +8,10 @@ import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { UsageLines } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { protectSecret, replaceFileWith } from '@lic/runtime/internal/files';
+import { plural } from '@lic/runtime/internal/text';
 import * as z from 'zod';
 
 // A backup is a gzip file of JSON lines: a header, the ledger's snapshot in chunks, and the lines of the usage record.

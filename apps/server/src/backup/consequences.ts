@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { clockRules } from '@lic/server-app/internal';
 import type { RestorePlan } from './plan-restore.ts';
 import type { Backup } from './read-backup.ts';

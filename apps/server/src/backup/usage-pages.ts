@@ -6,10 +6,10 @@ import { isServerTooOld } from '@lic/common/src/remote/server-release.ts';
 import { splitLicenses, type UsageLines } from '@lic/core';
 import { parseBySchema } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { type VerbResult, verbResults } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
 import { sleep } from '@lic/runtime/internal/async';
+import { plural } from '@lic/runtime/internal/text';
 import { markOf } from '@lic/server-app/internal';
 
 /** A server writes a usage record shortly after the ledger has applied it, so a page is polled for this many times. */

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { issue } from '@lic/common/src/testing/test-certificates.ts';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { RenewableTls } from '@lic/sockets/node';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';

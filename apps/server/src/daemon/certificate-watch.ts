@@ -1,6 +1,6 @@
 import { asInvoker } from '@lic/common/src/system/as-owner.ts';
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
 import { chainDates } from './certificate-notices.ts';

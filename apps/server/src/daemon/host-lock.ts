@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
 import { sha256Hex } from '@lic/core';
 import { errorCode, errorMessage, type Logger } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
 import { tryLockFile } from '@lic/runtime/internal/file-lock';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import type { HostLocks } from '@lic/server-app';
 
 type Release = () => Promise<void>;

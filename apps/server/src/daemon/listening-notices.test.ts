@@ -1,6 +1,6 @@
 import { type Logger, silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { noticeLine } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { certificatesIn } from '@lic/runtime/internal/pem';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';

@@ -1,6 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { expect, it, onTestFinished } from 'vitest';

@@ -2,8 +2,8 @@
 
 import type { SeatTimeline } from '@lic/core';
 import { paidCount, stepCount } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import { backoff } from '@lic/runtime/internal/async';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 const minuteMs = 60_000;
 /** It gives a triad time to elect a leader, and keeps a server that crashes at each start from pulling. */

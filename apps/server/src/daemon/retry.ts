@@ -1,6 +1,6 @@
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
 import { backoffAfter, sleep } from '@lic/runtime/internal/async';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 
 /** The backoff after a transient error. It doubles with each failure. */
 const retryMs = { min: 500, max: 30_000 } as const;

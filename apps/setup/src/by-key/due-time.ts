@@ -1,7 +1,7 @@
 // When a server loads a pulled file although that takes seats away. All functions are pure, and all times are in ms.
 import { type License, type SeatTimeline, seatTimelines, timelineLosses } from '@lic/core';
 import { licenseEndMs, stepAt, timelineFrom } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { withPaidStart } from '@lic/vendor/internal';
 
 /** How long before an expiry a file is loaded at the latest. It leaves time for an election, a restart and retries. */

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 
 /**
  * An hour of an earlier day, in the time zone of this machine: whoever looks at the demo sees work in their own office

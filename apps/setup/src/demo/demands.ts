@@ -1,4 +1,4 @@
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { scaled } from './features.ts';
 import type { Person } from './people.ts';

@@ -1,6 +1,6 @@
 import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
 import { parsePolicy } from '@lic/core/internal/policy-text';
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { actionDetails, featureExpiryNotices, noticeCause } from '@lic/server-app/internal';
 import { localMs, weekdayOf } from './calendar.ts';
 import { vaultOwners } from './demands.ts';

@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** Scales a number of seats or holders that suits 600 users to the size of the site. */
 export const scaled = (count: number, users: number): number => Math.max(2, Math.round((count * users) / 600));

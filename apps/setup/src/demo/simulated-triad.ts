@@ -9,7 +9,7 @@ import {
 } from '@lic/core';
 import { createLedger, encodeBase64url, encodeCommand, usageSignedBytes } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
+import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 import type { Job } from './demands.ts';
 
 type Unstamped<Command = LedgerCommand> = Command extends unknown ? Omit<Command, 'at'> : never;

@@ -7,8 +7,8 @@ import type { Terms } from '@lic/core';
 import type { ImportedLicense, ImportNote } from '@lic/flexnet';
 import { encodingNotes, groupNotes, importLicense } from '@lic/flexnet';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
-import { pluralForm } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { addSchemaTo } from '@lic/setup/src/schemas/schema-files.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 

@@ -1,7 +1,7 @@
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { copyStorage } from '@lic/hosting/internal';
-import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { plural } from '@lic/runtime/internal/text';
 import { placeAt } from './places.ts';
 
 interface CopyOptions {

@@ -10,8 +10,8 @@ import {
   requestReopening,
   requestTime,
 } from '@lic/hosting/internal';
-import { plural } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { plural } from '@lic/runtime/internal/text';
 import { mailboxesAt } from './places.ts';
 
 export interface StorageOptions {

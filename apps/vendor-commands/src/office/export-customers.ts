@@ -1,5 +1,5 @@
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { type CustomerRow, exportRows } from '@lic/vendor/internal';
 import { writeCustomers } from './customer-file/write-customers.ts';
 import type { SecretOptions } from './open-office.ts';

@@ -3,7 +3,7 @@ import { readBytes, subjectOf } from '@lic/common/src/files/read-file.ts';
 import { print, printError } from '@lic/common/src/output/print.ts';
 import type { RowChoice } from '@lic/http-api/internal';
 import { decodeSheet } from '@lic/http-api/internal';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import type { Office } from '@lic/vendor';
 import {
   carryOutImport,

@@ -7,8 +7,8 @@ import { asInvoker } from '@lic/common/src/system/as-owner.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { type License, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
 import { assertKeepsFilesPrivate, type FileAccess, protectSecret } from '@lic/runtime/internal/files';
+import { plain } from '@lic/runtime/internal/text';
 
 const beginnings = {
   license: /^\s*\{\s*"lic":/,

@@ -1,5 +1,5 @@
 import { plain, print, printError, printTable, style } from '@lic/common/src/output/print.ts';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { groupsOf, type ImportPlan, type NewKey, type RowProblem } from '@lic/vendor/internal';
 import { quotedList } from './customer-file/columns.ts';
 import type { CustomerFile } from './customer-file/read-customers.ts';

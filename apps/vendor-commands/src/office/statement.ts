@@ -9,7 +9,7 @@ import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { Statement } from '@lic/core';
 import { formatStatement, incompleteReasons, parseBySchema, statementSchema } from '@lic/core/internal';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { readerLimits } from '@lic/server/src/daemon/usage-process.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';

@@ -2,7 +2,7 @@ import { Questions } from '@lic/common/src/command-line/questions.ts';
 import { signerOf } from '@lic/common/src/keys/vendor-signer.ts';
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { type CallResult, updatesPerCallMax } from '@lic/vendor/internal';
 import type { IssueOptions } from './issue.ts';
 import { openStaffApi } from './staff-api.ts';

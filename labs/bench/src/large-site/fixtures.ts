@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { adminKeyOf } from '@lic/core/internal';
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import type { RunningSite } from './running-site.ts';
 import { hostName, special, userName } from './site-terms.ts';
 

@@ -1,4 +1,4 @@
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import type { Job } from '@lic/setup/src/demo/demands.ts';
 import type { SimulatedTriad } from '@lic/setup/src/demo/simulated-triad.ts';
 import { seededRandom } from '@lic/testkit/internal';

@@ -1,6 +1,6 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { askHttp } from '@lic/support/http-client';
 import { childrenOf, peakResidentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';

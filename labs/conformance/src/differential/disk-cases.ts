@@ -1,6 +1,6 @@
 // Faults of the disk that no history has: they need a server, or real time.
 import { readdirSync, statSync } from 'node:fs';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { until } from '@lic/support/waiting';
 import { expectError } from '../runner/expectations.ts';

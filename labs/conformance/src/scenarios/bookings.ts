@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { features } from './terms.ts';

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario, Site } from '../runner/scenario.ts';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { listenAsProxy } from '../servers/http-proxy.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectThat, Refusal } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';

@@ -5,7 +5,7 @@ import { openLicense } from '@lic/client';
 import { fileLicenseStore, hostHere } from '@lic/client/node';
 import { type LicenseFeature, signLicense, type Terms } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player, ProductOptions } from '../runner/player.ts';

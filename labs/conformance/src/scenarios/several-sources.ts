@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player, ProductOptions } from '../runner/player.ts';

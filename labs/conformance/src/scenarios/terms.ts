@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Player } from '../runner/player.ts';
 import type { TlsFake } from '../servers/tls-fake.ts';
 

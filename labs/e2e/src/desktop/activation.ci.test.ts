@@ -5,7 +5,7 @@ import type { ServerResponse } from 'node:http';
 import { lic } from '@lic/command/src/testing/lic.ts';
 import { ed25519Scheme } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
 import { httpProxy } from '@lic/transport-tcp';

@@ -3,9 +3,9 @@ import { type BorrowStore, type Client, createClient, openBorrow, openLicense, t
 import { makeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { type LicenseFeature, signLicense } from '@lic/core';
 import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import type { WireGrant } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { FakeServer, type FakeServerOptions, vendor } from '@lic/support/fake-server';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { tcp, tls } from '@lic/transport-tcp';

@@ -1,5 +1,5 @@
 import { writeFile } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { Shop } from '@lic/vendor';
 import { afterEach, expect, it, vi } from 'vitest';
 import { ServedOffice, vendorKey } from '../office-service/served-office.ts';

@@ -1,6 +1,6 @@
 // Programs before the previous release get a clear refusal, and their data still opens. No other test builds them.
 import { join } from 'node:path';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { previousRelease, releases } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';

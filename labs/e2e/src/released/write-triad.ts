@@ -2,7 +2,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { execFileAsync } from '@lic/support/children';
 import { launchChromium } from '@lic/support/chromium';
 import { RunningProcess } from '@lic/support/lic-process';

@@ -3,10 +3,10 @@
 import { writeFile } from 'node:fs/promises';
 import { askAdmin } from '@lic/common/src/remote/requests.ts';
 import { silentLogger } from '@lic/interfaces';
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { changeBy, PulledLicense } from '@lic/server/src/daemon/pulled-license.ts';
 import { dueTimeMs } from '@lic/setup/src/by-key/due-time.ts';
 import { tryToLoad } from '@lic/setup/src/by-key/load-unattended.ts';

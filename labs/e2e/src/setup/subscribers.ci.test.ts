@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { callVendor } from '@lic/setup/src/by-key/vendor-calls.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';

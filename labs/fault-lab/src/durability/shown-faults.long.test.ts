@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Client, connectTo, createClient, type ServerConnection } from '@lic/client';
-import { hourMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';

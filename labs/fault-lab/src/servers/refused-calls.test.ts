@@ -1,4 +1,4 @@
-import { isTransient } from '@lic/interfaces/internal';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import { expect, it } from 'vitest';
 import { transientErrors } from './refused-calls.ts';
 

@@ -1,4 +1,4 @@
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import type { Part, SoakLine } from '../soak-record.ts';
 
 const everyMs = minuteMs / 6;

@@ -1,7 +1,7 @@
 import { linePlot, type Plot, type PlotLine } from '@lic/bench/report/line-plot';
 import { table } from '@lic/bench/report/markdown';
 import { addedUp, latencyWithin } from '@lic/fault-lab/clients/latencies';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { median, shown } from '../checker/growth.ts';
 import { checkSoak } from '../checker/soak-checker.ts';
 import type { Part, SoakLine } from '../soak-record.ts';

@@ -1,6 +1,6 @@
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { signBorrowToken } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test } from 'vitest';
 import { delayedStore } from '../testing/delayed-store.ts';

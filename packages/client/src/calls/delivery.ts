@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import { callBack } from '../events/call-back.ts';
 import { type GrantParts, HeldGrant } from '../grants/grant.ts';
 import type { Holding } from '../logic/grants/holding.ts';

@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import { errorOf } from '../errors/errors.ts';
 import { boundToCaller } from '../events/async-context.ts';
 import type { CallId } from '../logic/inputs.ts';

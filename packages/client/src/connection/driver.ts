@@ -1,6 +1,6 @@
 import { errorMessage, type Logger, type Runtime, type Timer, type Transport } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces/internal';
 import type { ClientMessage } from '@lic/protocol';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { ClientLogic } from '../logic/client-logic.ts';
 import { entropyBytesMin } from '../logic/entropy.ts';
 import type { Clocks, Input, LinkId } from '../logic/inputs.ts';

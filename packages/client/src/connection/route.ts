@@ -1,6 +1,6 @@
 import type { Access } from '@lic/core/internal';
 import type { LicError, Runtime, Timer } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Holding } from '../logic/grants/holding.ts';
 import type { Servers } from '../logic/inputs.ts';
 import type { GrantEvent } from '../logic/outputs.ts';

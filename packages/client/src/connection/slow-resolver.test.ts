@@ -1,5 +1,5 @@
 import type { TransportFactory } from '@lic/interfaces';
-import { lookupLimits, NameCache, type Resolver } from '@lic/interfaces/internal';
+import { lookupLimits, NameCache, type Resolver } from '@lic/runtime/internal/name-lookup';
 import { expect, test } from 'vitest';
 import { createClient } from '../client.ts';
 import { defaultTiming } from '../logic/timing.ts';

@@ -1,6 +1,6 @@
 import { decodeLicenseFile } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { withLineFeeds } from '@lic/interfaces/internal';
+import { withLineFeeds } from '@lic/runtime/internal/text';
 
 /** The most licenses in one file. */
 export const fileLicensesMax = 256;

@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Entropy } from './entropy.ts';
 import type { LinkId } from './inputs.ts';
 

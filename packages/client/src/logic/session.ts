@@ -1,7 +1,7 @@
-import { SmallMap } from '@lic/interfaces/internal';
 import type { ClientMessage } from '@lic/protocol';
 import type { CheckoutMessage, ResumeMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Identity } from '../options/options.ts';
 import { type Request, RequestQueue } from './calls/request-queue.ts';
 import type { Entropy } from './entropy.ts';

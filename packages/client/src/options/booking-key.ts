@@ -1,5 +1,5 @@
 import type { Logger } from '@lic/interfaces';
-import { environmentVariable } from '@lic/interfaces/internal';
+import { environmentVariable } from '@lic/runtime/internal/input';
 import { invalid } from './arguments.ts';
 
 const isKey = (value: unknown): value is string => typeof value === 'string' && /^[\w-]{22}$/.test(value);

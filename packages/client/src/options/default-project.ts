@@ -1,4 +1,4 @@
-import { environmentProject } from '@lic/interfaces/internal';
+import { environmentProject } from '@lic/runtime/internal/input';
 import type { Identity } from './options.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { ed25519Scheme, hostBindingOf, type LicenseFeature, signLicense, type Terms } from '@lic/core';
 import { licenseLimits } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test, vi } from 'vitest';
 import type { Grant } from '../grants/grant.ts';

@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';

@@ -3,7 +3,7 @@ import { type ClientRequest, Agent as HttpAgent, request as requestHttp } from '
 import { Agent as HttpsAgent, request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
 import type { LookupListener, Runtime } from '@lic/interfaces';
-import { NameCache } from '@lic/interfaces/internal';
+import { NameCache } from '@lic/runtime/internal/name-lookup';
 import type { EtcdSettings } from '../options.ts';
 
 export interface Answer {

@@ -7,7 +7,7 @@ import {
   type Runtime,
   type TroubleCode,
 } from '@lic/interfaces';
-import { troubleCauseOf } from '@lic/interfaces/internal';
+import { troubleCauseOf } from '@lic/runtime/internal/system-errors';
 import type { WriteRequest } from '../core/inputs.ts';
 import { invariant } from '../core/invariant.ts';
 

@@ -7,8 +7,8 @@ import {
   type StateMachine,
   type StoreContents,
 } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
 import { EngineConsensus, type EngineEvents } from '@lic/replication';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import { type RaftOptions, withDefaults } from './options.ts';
 import { RaftEngine } from './raft-engine.ts';
 import { recover } from './recovery.ts';

@@ -1,6 +1,6 @@
 import { errorMessage, type Logger, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
-import { troubleCauseOf } from '@lic/interfaces/internal';
 import { asideName } from '@lic/runtime/internal/files';
+import { troubleCauseOf } from '@lic/runtime/internal/system-errors';
 import { lastIndex } from '../core/log.ts';
 import type { RaftState } from '../core/state.ts';
 import type { HistoryGuard } from '../history/history-guard.ts';

@@ -1,6 +1,6 @@
 import { errorMessage, type LogStore, type Runtime, type StateMachine } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import { throttled } from './throttle.ts';
 
 /** The delay before the restore of a temporarily unreadable snapshot starts again. Milliseconds. */

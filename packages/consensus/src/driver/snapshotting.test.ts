@@ -1,7 +1,7 @@
 import { LicError, type LogStore, type Runtime, type SnapshotMeta, silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { snapshotAgeMsMax } from '@lic/replication/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createMemoryLogStore, createVirtualWorld, MemoryDisk } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { harnessLog } from '../harness/harness-entries.ts';

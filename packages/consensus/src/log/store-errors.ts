@@ -1,6 +1,6 @@
 import { errorCode, errorMessage, isLicError, LicError, type StoreDamage } from '@lic/interfaces';
-import { systemErrorKind } from '@lic/interfaces/internal';
 import { DiskError, FileInDoubt } from '@lic/replication/internal';
+import { systemErrorKind } from '@lic/runtime/internal/system-errors';
 
 /** Translates disk errors into the errors of the `LogStore` contract. */
 export function storeError(directory: string, error: unknown): LicError {

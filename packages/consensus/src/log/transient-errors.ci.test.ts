@@ -1,5 +1,5 @@
 import type { LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import type { DiskCall } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';

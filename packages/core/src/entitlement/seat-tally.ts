@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 
 /** The seats or units that one grant or consumption takes. */
 export interface PoolUse {

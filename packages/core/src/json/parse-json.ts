@@ -1,5 +1,6 @@
 import { LicError } from '@lic/interfaces';
-import { readNumber, withLineFeeds } from '@lic/interfaces/internal';
+import { readNumber } from '@lic/runtime/internal/input';
+import { withLineFeeds } from '@lic/runtime/internal/text';
 import { formatPath } from './json-path.ts';
 
 /** Limits for the size of a document. */

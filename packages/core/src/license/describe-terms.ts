@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import type { License, LicenseFeature } from './license.ts';
 import { endText, featureEndMs, featureGraceEndMs, featureSupportEndMs } from './validity.ts';
 

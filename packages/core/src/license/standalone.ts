@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type LicenseIssue, show } from './checks/issues.ts';
 import type { License, LicenseFeature, Terms } from './license.ts';
 import { featureEndMs } from './validity.ts';

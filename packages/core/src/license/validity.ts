@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type LicenseFeature, releaseSchema } from './license.ts';
 
 /** Whether `text` is a date without a time. */

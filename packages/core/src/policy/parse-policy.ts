@@ -1,5 +1,5 @@
 import { isLicError, LicError } from '@lic/interfaces';
-import { doubtAboutNumber } from '@lic/interfaces/internal';
+import { doubtAboutNumber } from '@lic/runtime/internal/input';
 import { isAlias, isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument, type YAMLMap } from 'yaml';
 import { versionPattern } from '../license/license.ts';
 import { commaInNumber } from '../yaml/comma-in-number.ts';

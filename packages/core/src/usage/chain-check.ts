@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { recordsText, type UsageBreak, type UsagePosition } from './breaks.ts';
 import { chainStart, hashesOf } from './chain.ts';
 import type { UsageLine } from './records.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /**
  * The most records in a file, about 30 MB. A new file also begins with each UTC day. Both follow from two consecutive

@@ -1,4 +1,4 @@
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 
 const seconds = Array.from({ length: 60 }, (_, second) => String(second).padStart(2, '0'));
 const milliseconds = Array.from({ length: 1000 }, (_, ms) => String(ms).padStart(3, '0'));

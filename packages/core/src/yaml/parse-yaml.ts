@@ -1,5 +1,6 @@
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { doubtAboutNumber, lineAt, readNumber, withLineFeeds } from '@lic/interfaces/internal';
+import { doubtAboutNumber, readNumber } from '@lic/runtime/internal/input';
+import { lineAt, withLineFeeds } from '@lic/runtime/internal/text';
 import { type Document, LineCounter, parseDocument, visit } from 'yaml';
 import { commaInNumber } from './comma-in-number.ts';
 import { duplicateKeys } from './duplicate-keys.ts';

@@ -1,6 +1,6 @@
 import { connect, isIP, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls } from 'node:tls';
-import type { Resolver } from '@lic/interfaces/internal';
+import type { Resolver } from '@lic/runtime/internal/name-lookup';
 import {
   Client,
   type Entry,

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
 import { type Directory, errorMessage, type GroupReading, LicError } from '@lic/interfaces';
-import { fixedResolver, NameCache } from '@lic/interfaces/internal';
+import { fixedResolver, NameCache } from '@lic/runtime/internal/name-lookup';
 import { InsufficientAccessError, InvalidCredentialsError, ResultCodeError } from 'ldapts';
 import { ActiveDirectorySchema, activeDirectoryCapability } from './active-directory.ts';
 import { hostOf, isReferral, LdapConnection } from './connection.ts';

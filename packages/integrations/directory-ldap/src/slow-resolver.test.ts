@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { lookupLimits } from '@lic/interfaces/internal';
+import { lookupLimits } from '@lic/runtime/internal/name-lookup';
 import { stubLookup } from '@lic/support/stub-lookup';
 import { beforeEach, expect, it } from 'vitest';
 import { ldapDirectory } from './ldap-directory.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type Entry, ResultCodeError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
 import { DynamicMembers, type Selection } from './dynamic-members.ts';

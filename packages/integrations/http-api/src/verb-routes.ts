@@ -1,6 +1,5 @@
 import { adminKeyOf, inWords } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { readNumber } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import type { ApiBackend } from '@lic/protocol/api';
 import {
@@ -15,6 +14,7 @@ import {
   tableFilter,
 } from '@lic/protocol/internal';
 import { resultSchemaOf, tablePageSchema } from '@lic/protocol/internal/api';
+import { readNumber } from '@lic/runtime/internal/input';
 import * as z from 'zod';
 import { accessOf, secretOf } from './access.ts';
 import { outcomeSchema } from './answers.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { AuthorizationResponseError, ResponseBodyError } from 'oauth4webapi';
 
 /** What a provider or a client has written is cut to this length. */

@@ -12,7 +12,7 @@ import {
   type Runtime,
   type VerifiedToken,
 } from '@lic/interfaces';
-import { NameCache } from '@lic/interfaces/internal';
+import { NameCache } from '@lic/runtime/internal/name-lookup';
 import { createRemoteJWKSet, customFetch, jwtVerify } from 'jose';
 import * as oauth from 'oauth4webapi';
 import { type DeviceGrant, DeviceTickets } from './device-tickets.ts';

@@ -1,7 +1,7 @@
 import type { SecureContext } from 'node:tls';
 import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
-import { type NameCache, setServerTimer } from '@lic/interfaces/internal';
 import { isLoopbackUrl } from '@lic/runtime/internal/addresses';
+import { type NameCache, setServerTimer } from '@lic/runtime/internal/name-lookup';
 import { connectTo, readBody, retryAfterMs, sendRequest } from '@lic/sockets/internal';
 
 /** Limits of one request to the provider. */

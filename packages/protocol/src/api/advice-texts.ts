@@ -1,5 +1,6 @@
 // The console imports this file, so it must not import a schema.
-import { hourMs, pluralForm } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
+import { pluralForm } from '@lic/runtime/internal/text';
 import type { Advice } from './renewal.ts';
 import type { FeatureUse } from './usage.ts';
 

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { afterNewInstance, afterRejoin, afterRepair } from './after-commands.ts';

@@ -1,8 +1,8 @@
 import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
 import { holderFieldsVersion, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import type { ControlRequest } from '@lic/protocol';
+import { plural } from '@lic/runtime/internal/text';
 import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
 import type { OutcomeOf, UserVerbs, VerbContext } from '../admin/verbs/verbs.ts';
 import { inQuerySlices } from '../options/query-slices.ts';

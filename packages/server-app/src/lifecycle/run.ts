@@ -8,8 +8,8 @@ import {
   type Transport,
   type TroubleCode,
 } from '@lic/interfaces';
-import { isTransient, troubleCauseOf } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
+import { isTransient, troubleCauseOf } from '@lic/runtime/internal/system-errors';
 import { type RestartRequest, restartAsIs, type SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import { readServer, type ServerReadings } from '../observe/metrics/server-readings.ts';
 import type { ServerOptions } from '../options/server-options.ts';

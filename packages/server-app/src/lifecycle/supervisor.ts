@@ -1,7 +1,7 @@
 import { errorMessage, LicError, type Listener, type Logger, type Timer, type Transport } from '@lic/interfaces';
-import { isTransient, troubleCauseOf } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
 import { backoffAfter } from '@lic/runtime/internal/async';
+import { isTransient, troubleCauseOf } from '@lic/runtime/internal/system-errors';
 import type { RestartRequest, SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import type { ServerReadings } from '../observe/metrics/server-readings.ts';
 import { RefusingProxies } from '../observe/watchers/refusing-proxies.ts';

@@ -1,6 +1,6 @@
 import type { UsageLine } from '@lic/core';
 import { usageFileName } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { oldUsageFiles } from './old-files.ts';
 

@@ -1,6 +1,6 @@
 import type { UsageLine } from '@lic/core';
 import { readUsageFileName } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** The first record of a file, by the file's name. A step into another day begins a file, and so does a reset. */
 export type FirstRecords = ReadonlyMap<string, UsageLine | undefined>;

@@ -1,5 +1,5 @@
 import type { Runtime, StateMachine, Timer } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 
 /** The longest time that a command stays outside of a snapshot. It leaves an hour for the snapshot of each day. */
 export const snapshotAgeMsMax = 23 * hourMs;

@@ -1,5 +1,5 @@
 // The writer of all CSV files, for lic's own packages. It may change in any version.
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import Papa from 'papaparse';
 
 /** A name that must also survive being saved by a spreadsheet, which would turn `007` into 7 and `mar1` into a date. */

@@ -1,6 +1,6 @@
 import { getBOMEncoding, legacyHookDecode, TextDecoder } from '@exodus/bytes/encoding-lite.js';
 import { LicError } from '@lic/interfaces';
-import { lineAt } from '@lic/interfaces/internal';
+import { lineAt } from '@lic/runtime/internal/text';
 
 /** An encoding, as the WHATWG Encoding Standard names it. */
 export type Label = 'utf-8' | 'utf-16le' | 'utf-16be' | 'windows-1252';

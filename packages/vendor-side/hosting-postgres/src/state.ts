@@ -5,8 +5,8 @@ import {
   type StoreEpoch,
   type StoreState,
 } from '@lic/hosting/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import type { Database } from '@lic/postgres';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type GuardedState, guardedColumns, type StateGuard } from './state-guard.ts';
 import { nowMs, schemaVersion, stamp } from './tables.ts';
 

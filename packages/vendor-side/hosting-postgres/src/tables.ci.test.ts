@@ -1,5 +1,5 @@
 import { bytesOf, entriesAt, type StoreUser } from '@lic/hosting/internal/testing/vitest';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { postgresPassword } from '@lic/support/postgres';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import type { ComponentChildren } from 'preact';
 import { nowMs } from '../../page/clock.ts';
 import { route, setParameters } from '../../page/route.ts';

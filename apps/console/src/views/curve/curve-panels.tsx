@@ -1,5 +1,5 @@
-import { plain } from '@lic/interfaces/internal';
 import type { UsageCurve } from '@lic/protocol/api';
+import { plain } from '@lic/runtime/internal/text';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';
 import { Contained } from '../../parts/contained.tsx';

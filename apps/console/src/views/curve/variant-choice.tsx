@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { setParameters } from '../../page/route.ts';
 import { Choice } from '../../parts/choice.tsx';
 import { newestFirst, type Versioned, variantOf, variantText } from './variants.ts';

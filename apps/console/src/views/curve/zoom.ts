@@ -1,4 +1,4 @@
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 
 /** A range of time, without its end. */
 export interface Range {

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { Fragment } from 'preact';
 import { groupsNamed } from '../../api/all-pages.ts';
 import { linkTo, route } from '../../page/route.ts';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { nowMs } from '../../page/clock.ts';
 import { Badge } from '../../parts/blocks.tsx';
 import { elapsedText } from '../../text/times.ts';

@@ -1,5 +1,5 @@
 import type { HolderView } from '@lic/core';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { connection, hasRole } from '../../page/connection.ts';
 import { ActionButton } from '../../parts/confirmation.tsx';
 import type { Column, RowOf } from '../../parts/table.tsx';

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { allNamedSeats } from '../../api/all-pages.ts';
 import { type Pool, poolKey } from '../../api/pools.ts';
 import { hasRole } from '../../page/connection.ts';

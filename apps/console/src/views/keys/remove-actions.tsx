@@ -1,7 +1,7 @@
 import { findLeavers, removeUsers } from '@lic/http-api/internal/users';
 import { errorMessage } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
 import type { VerbResult } from '@lic/protocol/internal/api';
+import { plain } from '@lic/runtime/internal/text';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Action, askToConfirm } from '../../parts/confirmation.tsx';
 import { showReceipt } from '../../parts/receipt.tsx';

@@ -1,6 +1,6 @@
 import { decodeSheet, readStaffList } from '@lic/http-api/internal/users';
 import { LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Name } from '../../parts/texts.tsx';

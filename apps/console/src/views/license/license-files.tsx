@@ -1,6 +1,6 @@
 import type { Licenses } from '@lic/http-api';
 import { LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { saveFile } from '../../page/save-file.ts';
 import { useLicenses } from '../../page/use-answer.ts';

@@ -1,5 +1,5 @@
-import { plain } from '@lic/interfaces/internal';
 import { endingText, fullText, type SiteTriad, triadHealths } from '@lic/protocol/internal/api';
+import { plain } from '@lic/runtime/internal/text';
 import { useEffect, useState } from 'preact/hooks';
 import { nowMs } from '../../page/clock.ts';
 import { useQuery } from '../../page/use-answer.ts';

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { Callout } from '../../parts/blocks.tsx';
 import { Changes } from '../../parts/changes.tsx';
 

@@ -1,5 +1,5 @@
 import type { StatusEvent } from '@lic/http-api/internal';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { useMemo } from 'preact/hooks';
 import { coveredBy, findPools } from '../../api/pools.ts';
 import { connection } from '../../page/connection.ts';

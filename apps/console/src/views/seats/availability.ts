@@ -1,7 +1,7 @@
 import { paidCount } from '@lic/core/internal';
 import type { StatusEvent } from '@lic/http-api/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import { stepsOfPool } from '@lic/protocol/internal/api';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Pool } from '../../api/pools.ts';
 import { countText, numberText } from '../../text/numbers.ts';
 import { elapsedText } from '../../text/times.ts';

@@ -1,5 +1,5 @@
-import { plain } from '@lic/interfaces/internal';
 import { describePool, describeReservations } from '@lic/protocol/internal/api';
+import { plain } from '@lic/runtime/internal/text';
 import { useState } from 'preact/hooks';
 import { coveredBy, demandOf, type Pool, poolKey } from '../../api/pools.ts';
 import { nowMs } from '../../page/clock.ts';

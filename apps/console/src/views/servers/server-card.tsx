@@ -1,8 +1,8 @@
 import type { StatusEvent } from '@lic/http-api/internal';
-import { plain } from '@lic/interfaces/internal';
 import { controlReasonText } from '@lic/protocol/internal';
 import { describeForming } from '@lic/protocol/internal/api';
 import { withoutScheme } from '@lic/runtime/internal/addresses';
+import { plain } from '@lic/runtime/internal/text';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';

@@ -1,5 +1,5 @@
 import type { Usage } from '@lic/http-api';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { setParameters } from '../../page/route.ts';
 import { Choice } from '../../parts/choice.tsx';
 import { countText } from '../../text/numbers.ts';

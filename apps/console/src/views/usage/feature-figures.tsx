@@ -1,5 +1,5 @@
-import { plain } from '@lic/interfaces/internal';
 import type { FeatureUse } from '@lic/protocol/api';
+import { plain } from '@lic/runtime/internal/text';
 import { Figure } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';

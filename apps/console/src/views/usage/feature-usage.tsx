@@ -1,7 +1,7 @@
 import type { Usage } from '@lic/http-api';
-import { plain } from '@lic/interfaces/internal';
 import type { FeatureUse } from '@lic/protocol/api';
 import { adviceSentence } from '@lic/protocol/internal/api';
+import { plain } from '@lic/runtime/internal/text';
 import { poolKey } from '../../api/pools.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';

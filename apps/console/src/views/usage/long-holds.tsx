@@ -1,5 +1,5 @@
 import type { Usage } from '@lic/http-api';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { poolKey } from '../../api/pools.ts';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Feature, User } from '../../parts/texts.tsx';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Query } from '../../api/endpoint.ts';
 import { linkTo, route } from '../../page/route.ts';
 import { dayOf, userZone } from '../../text/times.ts';

@@ -1,6 +1,6 @@
-import { plain } from '@lic/interfaces/internal';
 import type { Estimate, FeatureUse } from '@lic/protocol/api';
 import { sleep } from '@lic/runtime/internal/async';
+import { plain } from '@lic/runtime/internal/text';
 import { useState } from 'preact/hooks';
 import type { Endpoint, Query } from '../../api/endpoint.ts';
 import { poolKey } from '../../api/pools.ts';

@@ -1,5 +1,6 @@
-import { hourMs, plain } from '@lic/interfaces/internal';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
+import { hourMs } from '@lic/runtime/internal/durations';
+import { plain } from '@lic/runtime/internal/text';
 import type { Tone } from '../../parts/blocks.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 

@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { useId, useState } from 'preact/hooks';
 import type { Endpoint } from '../../api/endpoint.ts';
 import { allPools } from '../../page/all-pools.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { nowMs } from '../../page/clock.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { Badge, Card } from '../../parts/blocks.tsx';

@@ -11,10 +11,10 @@ import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import type { DenialCode, DenialCodeEntry } from '@lic/core';
 import { denialCodes, parseBySchema } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { environmentProject } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
 import { denialSchema } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
+import { environmentProject } from '@lic/runtime/internal/input';
 import * as z from 'zod';
 
 /** Options of `lic explain`. */

@@ -6,8 +6,8 @@ import { typed } from '@lic/common/src/system/shell-words.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { licenseLimits } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { plural } from '@lic/runtime/internal/text';
 import { listText, namedFeaturesMax, type Preview, previewSchema, showPreview } from './license-preview.ts';
 
 /** Options of `lic reload`, `lic license add` and `lic license remove`. */

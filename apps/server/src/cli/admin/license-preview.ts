@@ -1,6 +1,6 @@
 import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
-import { plural } from '@lic/interfaces/internal';
 import { reloadPreviewSchema, timelineChangeSchema } from '@lic/protocol/internal/api';
+import { plural } from '@lic/runtime/internal/text';
 import * as z from 'zod';
 
 /** The number of features named in one list. `--json` lists all. */

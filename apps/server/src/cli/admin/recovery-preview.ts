@@ -1,8 +1,8 @@
 import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
-import { pluralForm } from '@lic/interfaces/internal';
 import { type StatusReport, troubleCodeOf } from '@lic/protocol';
 import type { NextStep } from '@lic/protocol/internal';
 import type { VerbResult } from '@lic/protocol/internal/api';
+import { pluralForm } from '@lic/runtime/internal/text';
 import type { RecoverySurvey } from './recovery-survey.ts';
 import { newInstanceAdvice, type SilentServers } from './stay-stopped.ts';
 

@@ -15,9 +15,9 @@ import {
 } from '@lic/core';
 import { checkSetSize, combineLicenses, licenseSetHash, licensesInForce, withFirstUse } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { pluralForm } from '@lic/interfaces/internal';
 import { reportedTimeline } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
+import { pluralForm } from '@lic/runtime/internal/text';
 
 /** One license of a file. */
 interface Inspected {

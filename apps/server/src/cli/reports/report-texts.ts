@@ -1,5 +1,6 @@
 import { plain, print, printTable, style } from '@lic/common/src/output/print.ts';
-import { hourMs, plural } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
+import { plural } from '@lic/runtime/internal/text';
 
 /** The maximum number of names in one cell. */
 const namedMax = 3;

@@ -1,8 +1,8 @@
 import { print, visible } from '@lic/common/src/output/print.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkUsage, type UsageLines, type UsageVerdict } from '@lic/core';
-import { plural } from '@lic/interfaces/internal';
 import { describeActions, refusedVerb } from '@lic/protocol/internal/api';
+import { plural } from '@lic/runtime/internal/text';
 import {
   type AdminAction,
   adminActionOf,

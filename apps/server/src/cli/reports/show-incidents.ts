@@ -1,7 +1,7 @@
 import { plain, print, style } from '@lic/common/src/output/print.ts';
 import { momentText } from '@lic/common/src/output/readable.ts';
 import { wordedText } from '@lic/core/internal';
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import type { Incidents } from '@lic/usage';
 
 /** Prints incidents, followed by an empty line; nothing if there are none. */

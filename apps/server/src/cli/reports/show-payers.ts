@@ -1,7 +1,7 @@
 import { plain, print, style } from '@lic/common/src/output/print.ts';
-import { plural } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
 import type { Costs } from '@lic/protocol/internal/api';
+import { plural } from '@lic/runtime/internal/text';
 import { amountText, hoursText, mostText, showSection } from './report-texts.ts';
 
 /** Further groups or projects share one row, so that the costs still add up. */

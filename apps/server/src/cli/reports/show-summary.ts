@@ -1,8 +1,8 @@
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { spanText } from '@lic/common/src/output/readable.ts';
 import type { Period } from '@lic/core';
-import { plural } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
+import { plural } from '@lic/runtime/internal/text';
 import type { SortColumn } from './feature-order.ts';
 import { countText, hoursText, localTimes, mostText, type Section, showSection, warningText } from './report-texts.ts';
 import { showFeatures } from './show-features.ts';

@@ -1,7 +1,7 @@
 import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
 import { momentText } from '@lic/common/src/output/readable.ts';
 import type { UnsignedReason, UsageVerdict } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 
 const recordsText = (count: number): string => plural(count, 'record');
 

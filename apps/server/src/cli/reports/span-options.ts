@@ -1,6 +1,6 @@
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { errorMessage } from '@lic/interfaces';
-import { readDate } from '@lic/interfaces/internal';
+import { readDate } from '@lic/runtime/internal/input';
 import type { TimeSpan } from '@lic/usage';
 import { spanOf as spanInZone } from '@lic/usage/internal';
 

@@ -1,10 +1,10 @@
 import { plain, print, printError, style } from '@lic/common/src/output/print.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import { checkUsage, type Period, type UsageVerdict } from '@lic/core';
-import { plural } from '@lic/interfaces/internal';
 import type { TablePage, Usage } from '@lic/protocol/api';
 import { summaryTables } from '@lic/protocol/internal';
 import { runtime } from '@lic/runtime';
+import { plural } from '@lic/runtime/internal/text';
 import { advise, CapacityReport, type SummaryTable, TablePages } from '@lic/usage';
 import { type Shift, usageSummaryOf } from '@lic/usage/internal';
 import type { SortColumn } from './feature-order.ts';

@@ -11,7 +11,6 @@ import {
   type ServerListOptions,
 } from '@lic/common/src/remote/server-list.ts';
 import { endText } from '@lic/core/internal';
-import { plural, pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';
 import { controlReasonText, noticeText, queryLimits, stepLines } from '@lic/protocol/internal';
 import {
@@ -22,6 +21,7 @@ import {
   reservationsDescribed,
 } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { printGrants } from './request-tables.ts';
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns';
 import type { LookupOptions } from '@lic/interfaces';
-import { NameCache, type Resolver } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { NameCache, type Resolver } from '@lic/runtime/internal/name-lookup';
 
 /** The sender's limit for a lookup, and its listener. */
 export type LookupBounds = Pick<LookupOptions, 'lookupMsMax' | 'onLookup'>;

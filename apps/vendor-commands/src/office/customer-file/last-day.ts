@@ -1,4 +1,4 @@
-import { readDate } from '@lic/interfaces/internal';
+import { readDate } from '@lic/runtime/internal/input';
 
 /** Whether the day or the month comes first in a date such as `02/01/2027`. */
 export type DateOrder = 'dmy' | 'mdy';

@@ -1,5 +1,5 @@
 // What a user without a seat is told, and what does not take the trial away.
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, expectFields, expectThat, Refusal } from '../../runner/expectations.ts';
 import { nextKey } from '../../servers/vendor-keys.ts';
 import { orRefusal } from '../desk.ts';

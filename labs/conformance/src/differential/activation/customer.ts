@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Order } from '@lic/vendor';
 import * as z from 'zod';
 import type { ActivationFacts, SeatFacts } from '../../driver-protocol.ts';

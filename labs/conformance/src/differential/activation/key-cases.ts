@@ -1,6 +1,6 @@
 // What users and vendors do with keys while the service works.
 import { keyIdOf } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';

@@ -1,6 +1,6 @@
 // A service that is down, and networks that answer in its place.
 
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
 import { signInAdvice } from '../../scenarios/hosted/advice.ts';

@@ -1,6 +1,6 @@
 // Denials that a purchase could end.
 import { writeFileSync } from 'node:fs';
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, Refusal } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
 import { orRefusal } from '../desk.ts';

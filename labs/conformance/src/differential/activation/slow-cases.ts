@@ -1,5 +1,5 @@
 // Cases that wait for the clients' real timers, or start many processes.
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { sleep, until } from '@lic/support/waiting';
 import { expectEqual, expectFields } from '../../runner/expectations.ts';
 import { activationCases, as, crowd, expectBounded, waitMs } from './customer.ts';

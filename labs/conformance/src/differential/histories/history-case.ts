@@ -1,6 +1,6 @@
 import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { Product, Seat } from '../../runner/product.ts';
 import { type Case, type Desk, orRefusal } from '../desk.ts';

@@ -1,7 +1,7 @@
 // Plays a generated history of hosted keys, and compares each program with the model.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { errorMessage } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { sleep } from '@lic/support/waiting';
 import * as z from 'zod';
 import { expectEqual, expectThat, Refusal } from '../../runner/expectations.ts';

@@ -1,5 +1,5 @@
 // The rules of docs/reference/activation.md, Hosted seats, for a program that has just started. Pure.
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { AttemptFile } from '../activation/customer.ts';
 import { type Buyer, type Feature, type History, hasProxy } from './history.ts';
 import type { Place } from './hosted-site.ts';

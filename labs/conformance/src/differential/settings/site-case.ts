@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';

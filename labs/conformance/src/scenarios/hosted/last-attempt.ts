@@ -2,7 +2,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { keyIdOf } from '@lic/core';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { vendor } from '@lic/support/fake-server';
 import * as z from 'zod';
 import type { Customer } from './customer.ts';

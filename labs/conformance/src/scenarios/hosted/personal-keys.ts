@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { HostedScenario, Site } from '../../runner/scenario.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';

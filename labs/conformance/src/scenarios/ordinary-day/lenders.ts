@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { FakeServerOptions } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { freeBasePort } from '@lic/support/free-ports';
 import { expectEqual, expectError, expectFailure, expectThat, type Refusal } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { lic } from '@lic/command/src/testing/lic.ts';
 import { parseLicense } from '@lic/core';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, onTestFinished, vi } from 'vitest';
 
 /** Runs today's `lic`, expects it to succeed, and resolves to its output. */

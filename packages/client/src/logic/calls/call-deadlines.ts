@@ -1,5 +1,5 @@
-import { lookupLimits } from '@lic/interfaces/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { lookupLimits } from '@lic/runtime/internal/name-lookup';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import { busyText, noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';

@@ -1,8 +1,8 @@
 import { type PoolUse, SeatTally } from '@lic/core';
-import { SmallMap } from '@lic/interfaces/internal';
 import type { WireDenial } from '@lic/protocol';
 import { protocolLimits, type WireConsumption, type WireGrant, type WireQueuePlace } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import { type AnswerCheck, checkConsumption, checkOffers, notCoveredFailure } from '../grants/grant-checks.ts';
 import type { CallId, Clocks, Wanted, WantedFeature } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';

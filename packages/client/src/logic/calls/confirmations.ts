@@ -1,5 +1,5 @@
-import { SmallMap } from '@lic/interfaces/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Holdings } from '../grants/holdings.ts';
 import type { CallId, Clocks } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';

@@ -1,7 +1,7 @@
-import { SmallMap } from '@lic/interfaces/internal';
 import type { ErrorMessage } from '@lic/protocol';
 import type { ServerMessage } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { ClientErrorCode } from '../../errors/error-codes.ts';
 import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
 import type { CallOutput, Emit, Failure } from '../outputs.ts';

@@ -1,7 +1,7 @@
 import { type EndReason, SeatTally } from '@lic/core';
 import { ledgerLimits } from '@lic/core/internal';
-import { SmallMap } from '@lic/interfaces/internal';
 import { protocolLimits, type WireGrant } from '@lic/protocol/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Clocks, WantedFeature } from '../inputs.ts';
 import type { Emit, GrantEvent } from '../outputs.ts';
 import { clockSkewGraceMs, clockSkewMsMax } from '../timing.ts';

@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 
 /** The smallest of many numbers, few of which are distinct. A change costs at most O(distinct numbers). */
 export class Minimum {

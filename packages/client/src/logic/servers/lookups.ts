@@ -1,4 +1,4 @@
-import { SmallMap } from '@lic/interfaces/internal';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { Input, LinkFailure, LinkId } from '../inputs.ts';
 
 /**

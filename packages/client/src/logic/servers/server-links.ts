@@ -1,7 +1,7 @@
-import { SmallMap } from '@lic/interfaces/internal';
 import type { ServerState, WelcomeMessage } from '@lic/protocol';
 import type { ControlHint } from '@lic/protocol/internal';
 import type { BlockedTime } from '@lic/runtime/internal/blocked-time';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';

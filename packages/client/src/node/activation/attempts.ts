@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { thisMachine } from '../this-machine.ts';
 import { type ActivationRecord, fieldsIn } from './record.ts';
 import { type RecordStore, textOf } from './record-store.ts';

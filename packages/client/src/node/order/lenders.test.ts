@@ -1,5 +1,5 @@
 import { errorCode, silentLogger } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, test } from 'vitest';
 import { createServerClient } from '../../client.ts';
 import { delayedStore } from '../../testing/delayed-store.ts';

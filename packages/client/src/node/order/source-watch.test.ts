@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ed25519Scheme, signLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { HealthState } from '../../health.ts';
 import { serveTriad } from '../../testing/served-triad.ts';

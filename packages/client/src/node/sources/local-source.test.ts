@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { errorCode, silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, test, vi } from 'vitest';
 import { silentHoldersMax } from '../../standalone/ledger-transaction.ts';

@@ -1,6 +1,6 @@
 import { type License, type LicenseFeature, sha256Hex } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import type { FeatureRequest } from '../../options/options.ts';
 import { grantsIn } from '../../standalone/ledger-transaction.ts';

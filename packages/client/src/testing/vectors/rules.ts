@@ -1,6 +1,6 @@
 import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { parseStore } from '../../standalone/license-store.ts';
 import { readClock } from '../../standalone/local-time.ts';
 import { issuedMs, picker, unsigned } from './decisions.ts';

@@ -1,4 +1,4 @@
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerResult } from '../contract/replies.ts';

@@ -1,4 +1,4 @@
-import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
+import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 import { isJoint, partsOf } from '../bookings/joint-bookings.ts';
 import { isOwnReserved } from '../checkout/seat-search.ts';
 import { seatsForAll, unofferedSeats } from '../checkout/serve-queue.ts';

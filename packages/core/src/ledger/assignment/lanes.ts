@@ -1,4 +1,4 @@
-import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
+import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 import { partsOf } from '../bookings/joint-bookings.ts';
 import { evaluatePolicy, sourcesFor } from '../policy/access.ts';
 import type { LedgerState } from '../state/ledger-state.ts';

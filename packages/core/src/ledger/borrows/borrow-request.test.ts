@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../commands/command-codec.ts';
 import { createLedger } from '../create-ledger.ts';

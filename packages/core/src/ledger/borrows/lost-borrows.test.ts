@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { movedSeatsVersion, recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, secretHash, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { parsePolicy } from '../../policy/parse-policy.ts';
 import { ownSeatBorrowsVersion } from '../contract/ledger-versions.ts';

@@ -1,7 +1,7 @@
 // The sentences of the ledger's denials, refusals and incidents are the same in all releases, because the state hash or the
 // usage record covers many of them. This is the one file of the package that matches our own wording.
 import { LicError } from '@lic/interfaces';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 
 /** A pattern of stored text, and what is shown for it. A function gets the pattern's groups, '' for an absent one. */
 type Phrase = readonly [stored: RegExp, shown: string | ((...groups: string[]) => string)];

@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces/internal';
+import { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { SharingField } from '../../license/sharing.ts';
 import { SortedList } from '../collections/sorted-list.ts';
 import { type HolderIdentity, identityOf } from '../state/holder-identity.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 

@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces/internal';
+import { IndexedHeap } from '@lic/runtime/internal/collections';
 import { SortedList } from '../collections/sorted-list.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { byArrival } from '../state/limit-waiters.ts';

@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces/internal';
+import { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { LedgerState, StateObserver } from './ledger-state.ts';
 import { kinds } from './record-kinds.ts';
 import type { LedgerRecord } from './records.ts';

@@ -1,4 +1,4 @@
-import { IndexedHeap } from '@lic/interfaces/internal';
+import { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { License } from '../../license/license.ts';
 import { parseLicense } from '../../license/parse-license.ts';
 import type { PolicyDocument } from '../../policy/document.ts';

@@ -1,4 +1,4 @@
-import type { IndexedHeap } from '@lic/interfaces/internal';
+import type { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { Version } from '../../license/feature-versions.ts';
 import type { SharingField } from '../../license/sharing.ts';
 import type { Asker } from '../../policy/document.ts';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import type { LedgerState } from '../state/ledger-state.ts';

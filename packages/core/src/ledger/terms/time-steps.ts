@@ -1,4 +1,4 @@
-import type { IndexedHeap } from '@lic/interfaces/internal';
+import type { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { ClockCommand } from '../commands/commands.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerState } from '../state/ledger-state.ts';

@@ -1,6 +1,6 @@
 // What a timeline says for a day is what the ledger grants on that day.
 
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LedgerFixture, licenseText, startMs, type TestFeature } from '../../ledger/testing/ledger-fixture.ts';

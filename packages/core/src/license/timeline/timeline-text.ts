@@ -1,4 +1,5 @@
-import { dayMs, plural, pluralForm } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { endText, startText } from '../validity.ts';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';

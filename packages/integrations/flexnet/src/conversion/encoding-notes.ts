@@ -1,4 +1,4 @@
-import { withLineFeeds } from '@lic/interfaces/internal';
+import { withLineFeeds } from '@lic/runtime/internal/text';
 import type { ImportNote } from './note.ts';
 
 /** A note if the encoding was guessed, since FlexNet's files don't define one. Comments are ignored. */

@@ -1,4 +1,4 @@
-import { lineAt } from '@lic/interfaces/internal';
+import { lineAt } from '@lic/runtime/internal/text';
 
 /** The license manager, other than FlexNet, that a file belongs to. */
 export interface OtherMaker {

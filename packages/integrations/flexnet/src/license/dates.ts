@@ -1,4 +1,4 @@
-import { readDate as readAnyDate } from '@lic/interfaces/internal';
+import { readDate as readAnyDate } from '@lic/runtime/internal/input';
 
 const cache = new Map<string, string | undefined>();
 const cacheSizeMax = 1000;

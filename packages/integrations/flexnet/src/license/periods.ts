@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** The days from one date to another, including both. A missing date leaves that end open. */
 export interface Period {

@@ -1,4 +1,4 @@
-import { withLineFeeds } from '@lic/interfaces/internal';
+import { withLineFeeds } from '@lic/runtime/internal/text';
 import { lineKeywords, wordsMin } from './keywords.ts';
 import { splitAtLostBreaks } from './lost-breaks.ts';
 import type { Notes } from './notes.ts';

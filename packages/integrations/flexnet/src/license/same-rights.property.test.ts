@@ -1,6 +1,6 @@
 import { type License, parseLicense, parseTerms, seatTimelines, type Terms } from '@lic/core';
 import { combineLicenses, seatsServing, stepAt, stepCount } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';

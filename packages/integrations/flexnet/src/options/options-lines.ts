@@ -1,4 +1,4 @@
-import { withLineFeeds } from '@lic/interfaces/internal';
+import { withLineFeeds } from '@lic/runtime/internal/text';
 import { splitAtLostBreaks } from './lost-breaks.ts';
 
 /** A line of an options file with its continuations. */

@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { readDate } from '../license/dates.ts';
 import { expiryOf, startOf } from '../license/periods.ts';
 import type { Seats } from '../license/seats.ts';

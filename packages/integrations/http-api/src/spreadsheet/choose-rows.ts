@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { markReader } from './marks.ts';
 import { cellsIn, type Row, refusal, wordOf } from './read-rows.ts';
 

@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { plain, withLineFeeds } from '@lic/interfaces/internal';
+import { plain, withLineFeeds } from '@lic/runtime/internal/text';
 import { type DecodedText, decodeAnyText, type Encoding } from '@lic/text/internal';
 import { withoutTextMarks } from '@lic/text/internal/csv';
 import Papa from 'papaparse';

@@ -1,6 +1,6 @@
 import { verifyLicenses } from '@lic/core';
 import { createLedger, timeStepsVersion } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { SimulatedDisk } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';

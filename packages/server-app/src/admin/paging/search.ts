@@ -1,6 +1,6 @@
-import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
 import type { Query } from '@lic/protocol';
 import { queryLimits } from '@lic/protocol/internal';
+import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 
 /** Rows that are looked at in one step, which takes well below a millisecond. */
 export const rowsPerStep = 128;

@@ -1,8 +1,8 @@
 import type { LicenseFeature } from '@lic/core';
 import { type LostRule, lostRules, ruleText } from '@lic/core/internal';
-import { plural } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import type { VerbResult } from '@lic/protocol/internal/api';
+import { plural } from '@lic/runtime/internal/text';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 
 /** The rules that a result lists, and the features that its message names. */

@@ -1,7 +1,7 @@
 import { type Ledger, parseLicense } from '@lic/core';
 import { createLedger } from '@lic/core/internal';
 import { errorMessage, type LogStore, type Runtime, type StoreContents } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import type { UsageOptions } from '../../options/server-options.ts';
 import { recordsAfter } from '../../usage/later-records.ts';
 import { type AccessChange, accessChangesIn, accessChangesOf, repeatAccessChanges } from './access-changes.ts';

@@ -1,7 +1,7 @@
 import { parseUsageLine } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
 import type { VerbResult } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import type { ReadableRecord } from '../../cluster/peers/record-comparisons.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { joinedMembers } from '../../cluster/rivals/instance-members.ts';

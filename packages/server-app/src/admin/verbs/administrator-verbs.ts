@@ -1,7 +1,7 @@
 import type { Ledger } from '@lic/core';
 import { type DryRunViews, foldCase, refusalError, signInsVersion } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { roleTimeMs } from '../access/roles-in-force.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 

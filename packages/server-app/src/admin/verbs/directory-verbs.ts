@@ -1,6 +1,6 @@
 import type { DirectoryViews } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { GroupOutcome } from '../directory/group-outcome.ts';
 import { activeMemberCount } from '../directory/group-update.ts';

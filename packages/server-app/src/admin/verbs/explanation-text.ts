@@ -7,7 +7,7 @@ import type {
   PolicyExplanation,
   ServingPool,
 } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 
 type Unit = 'seat' | 'token';
 

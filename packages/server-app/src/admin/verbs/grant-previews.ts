@@ -1,5 +1,5 @@
 import type { GrantView, Ledger, PoolView } from '@lic/core';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 
 /** The pools whose seats a preview describes. */
 export const previewedPoolsMax = 10;

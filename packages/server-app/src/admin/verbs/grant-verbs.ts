@@ -1,7 +1,8 @@
 import type { GrantView, Ledger, LedgerCommand } from '@lic/core';
 import type { SeatsAtEnd } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { hourMs, minuteMs, plural, pluralForm } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { borrowRefusal } from '../../sessions/borrows/borrow-service.ts';
 import { returnPreview, revocationPreview } from './grant-previews.ts';

@@ -1,8 +1,8 @@
 import type { Ledger, PoolView } from '@lic/core';
 import { type NamePreview, type PoolViews, refusalError } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { queryLimits } from '@lic/protocol/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { search } from '../paging/search.ts';
 import { spellingsOf, userKeyIn } from './same-user.ts';

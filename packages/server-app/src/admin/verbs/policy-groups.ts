@@ -1,7 +1,7 @@
 import type { PolicyDocument, PolicyRule } from '@lic/core';
 import { type DirectoryViews, ruleText, type UserGroup } from '@lic/core/internal';
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { unreadableText } from '../directory/group-outcome.ts';
 import { activeMemberCount, type GroupUpdate } from '../directory/group-update.ts';
 import type { ReviewedPolicy } from '../policy/review.ts';

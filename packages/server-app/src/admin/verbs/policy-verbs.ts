@@ -14,7 +14,7 @@ import {
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plainYaml } from '@lic/core/internal/yaml';
 import { LicError } from '@lic/interfaces';
-import { plural, pluralForm } from '@lic/interfaces/internal';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { revisionOf } from '../../observe/status/policy-revision.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';

@@ -8,7 +8,8 @@ import {
   type Runtime,
   type TroubleCode,
 } from '@lic/interfaces';
-import { absentIncarnation, troubleCauseOf } from '@lic/interfaces/internal';
+import { absentIncarnation } from '@lic/interfaces/internal';
+import { troubleCauseOf } from '@lic/runtime/internal/system-errors';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import { peerTooOld } from '../peers/supported-releases.ts';

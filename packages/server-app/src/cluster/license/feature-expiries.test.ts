@@ -1,6 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
 import { noticeLine } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { featureExpiryNotices } from './feature-expiries.ts';
 

@@ -1,7 +1,7 @@
 import { describeTimeline, type SeatTimeline } from '@lic/core';
 import { allSteps, endText, paidCount, stepAt, stepCount, timelineFrom } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, type NoticeCode, type NoticeSeverity, notice } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-timelines.ts';
 
 /** How long before and after its expiry a feature is reported, ms. */

@@ -1,9 +1,9 @@
 import { checkServerIdentity, type License, type LicenseServer, parseLicense, type VerifiedLicenses } from '@lic/core';
 import { type LoggedLicenses, verifyLoggedLicenses } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError, type Logger } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { sleep } from '@lic/runtime/internal/async';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import { invalidOptions } from '../../options/check-options.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';

@@ -1,7 +1,7 @@
 import type { License } from '@lic/core';
 import { isOneServerAtMost, needsSharedLog, serverChanges } from '@lic/core/internal';
 import { type ConfiguredMember, LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 
 /**
  * Refuses a reload that exchanges more than one server, or a second one during an exchange

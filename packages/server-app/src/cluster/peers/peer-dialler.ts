@@ -7,8 +7,8 @@ import {
   type Timer,
   type Transport,
 } from '@lic/interfaces';
-import { setServerTimer } from '@lic/interfaces/internal';
 import { backoffAfter } from '@lic/runtime/internal/async';
+import { setServerTimer } from '@lic/runtime/internal/name-lookup';
 import { type ProvenConnection, runHandshake } from './handshake.ts';
 import type { LinkContext } from './link-context.ts';
 import { type DialProgress, type LinkFailure, linkFailureOf, mostTelling } from './link-failure.ts';

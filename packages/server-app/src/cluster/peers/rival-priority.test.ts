@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prevails, priorityLimits, type RivalPriority } from './rival-priority.ts';

@@ -1,7 +1,7 @@
 import { ed25519Scheme } from '@lic/core';
 import type { TransportFactory } from '@lic/interfaces';
-import { NameCache } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { NameCache } from '@lic/runtime/internal/name-lookup';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {

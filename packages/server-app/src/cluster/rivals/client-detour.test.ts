@@ -1,8 +1,8 @@
 import { holdOf } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
-import { hourMs } from '@lic/interfaces/internal';
 import type { ClientMessage } from '@lic/protocol';
 import type { ServerMessage } from '@lic/protocol/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import type { ClientLink } from '../../edge/clients/client-link.ts';

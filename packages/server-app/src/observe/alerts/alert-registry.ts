@@ -1,6 +1,6 @@
-import { dayMs } from '@lic/interfaces/internal';
 import type { Notice, NoticeSeverity } from '@lic/protocol';
 import { noticeSchema, noticeSeverities } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
 import type { AlertChannel } from '../../options/alert-options.ts';
 

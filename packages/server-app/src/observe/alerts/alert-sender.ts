@@ -1,8 +1,9 @@
 import { sha256Hex } from '@lic/core';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
-import { plural, setServerTimer } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { backoff, sleep } from '@lic/runtime/internal/async';
+import { setServerTimer } from '@lic/runtime/internal/name-lookup';
+import { plural } from '@lic/runtime/internal/text';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { Alert, AlertChannel } from '../../options/alert-options.ts';
 import type { AlertEntry } from './alert-registry.ts';

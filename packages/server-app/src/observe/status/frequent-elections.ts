@@ -1,7 +1,8 @@
 import type { ConsensusTiming } from '@lic/interfaces';
-import { minuteMs, usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
+import { usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import type { ControlChange, ControlReason } from '@lic/protocol/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { controlChangesMax } from '../../cluster/leadership/control-history.ts';
 import { failoverBudget } from '../../cluster/replica/failover-budget.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';

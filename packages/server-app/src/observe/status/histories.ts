@@ -1,8 +1,8 @@
 import { decodeCommand } from '@lic/core/internal';
 import type { PeerId } from '@lic/interfaces';
-import { pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { type HistorySituation, nextSteps, oneInstance, stepsText } from '@lic/protocol/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 

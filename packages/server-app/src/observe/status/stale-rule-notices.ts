@@ -1,7 +1,7 @@
 import type { Ledger, License, PolicyDocument } from '@lic/core';
 import { featureGraceEndMs, StaleRules } from '@lic/core/internal';
-import { plural, pluralForm } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
+import { plural, pluralForm } from '@lic/runtime/internal/text';
 
 /** The reasons that the notice gives, and the lines that it names for each. */
 const namedMax = 3;

@@ -1,5 +1,5 @@
 import { type Connection, errorCode, lookupFailureOf, type PeerId, type Transport } from '@lic/interfaces';
-import { setServerTimer } from '@lic/interfaces/internal';
+import { setServerTimer } from '@lic/runtime/internal/name-lookup';
 import { linkFailureOf } from '../../cluster/peers/link-failure.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { schemeOf, schemePairsOf, withScheme } from '../../cluster/roster/listening.ts';

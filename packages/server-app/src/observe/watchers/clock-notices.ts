@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { clockRules } from '../../cluster/clock/license-time.ts';
 import type { TriadClock } from '../../cluster/clock/triad-clock.ts';
 

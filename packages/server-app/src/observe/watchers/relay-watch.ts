@@ -1,6 +1,6 @@
 import type { PeerId } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
+import { plural } from '@lic/runtime/internal/text';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 

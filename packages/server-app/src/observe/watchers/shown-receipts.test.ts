@@ -1,5 +1,5 @@
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { earlyReceiptsMax, ShownReceipts } from './shown-receipts.ts';
 

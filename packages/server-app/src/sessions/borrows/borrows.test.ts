@@ -1,7 +1,7 @@
 import { signLicense } from '@lic/core';
 import { type BorrowTokenFields, signBorrowToken, verifyBorrowToken } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { keyPair, namedServers, vendors } from '../testing/licenses.ts';
 import { randomText } from '../testing/test-client.ts';

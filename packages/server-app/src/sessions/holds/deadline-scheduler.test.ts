@@ -1,7 +1,7 @@
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { DeadlineScheduler } from './deadline-scheduler.ts';

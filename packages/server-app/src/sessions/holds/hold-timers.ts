@@ -1,7 +1,7 @@
 import type { GrantView } from '@lic/core';
 import { ledgerLimits } from '@lic/core/internal';
 import { errorCode, type Timer } from '@lic/interfaces';
-import { type HeapItem, IndexedHeap } from '@lic/interfaces/internal';
+import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ActiveClock } from './active-clock.ts';
 import type { EndingAges } from './ending-ages.ts';

@@ -1,8 +1,8 @@
 import type { LedgerResult } from '@lic/core';
 import { leaseExtensionVersion } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { extensionFor, LeaseExtender } from './lease-extender.ts';

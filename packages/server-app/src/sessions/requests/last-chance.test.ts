@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import type { HostControls } from '../../options/server-host.ts';
 import { type LicenseOptions, licenseText } from '../testing/licenses.ts';

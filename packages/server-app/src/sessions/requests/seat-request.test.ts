@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { virtualEpochMs } from '@lic/testkit/internal';
 import { expect, it } from 'vitest';
 import { borrow, checkout, consume, id } from '../testing/seat-requests.ts';

@@ -1,6 +1,6 @@
 import type { CloseReason } from '@lic/interfaces';
-import { SmallMap } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
+import { SmallMap } from '@lic/runtime/internal/collections';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
 import type { Binding, DisconnectedProcess, SessionRecord } from './session-record.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { OpenFile } from '@lic/interfaces';
-import { systemErrorKind } from '@lic/interfaces/internal';
+import { systemErrorKind } from '@lic/runtime/internal/system-errors';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { asBusyError, nodeFileSystem } from './file-system.ts';
 

@@ -1,5 +1,4 @@
-import { errorCode, errorMessage, LicError } from '../errors.ts';
-import type { Runtime } from '../runtime.ts';
+import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 
 /** How long {@link retryWhileBusy} waits for another program to close a file, ms. */
 export const busyFileMsMax = 10_000;

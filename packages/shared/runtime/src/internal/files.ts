@@ -1,6 +1,7 @@
 // Files and paths on Node, for lic's own packages. They may change in any version.
 export { asideName } from '../files/aside-name.ts';
 export { replaceAtomically } from '../files/atomic-replacement.ts';
+export { retryWhileBusy } from '../files/busy-file.ts';
 export { createFile, type FileAccess } from '../node/create-file.ts';
 export { moveFile, replaceFileWith, syncDirectory } from '../node/files.ts';
 export { looksLikeSecret, looksUnexpanded, redactedPath, redactedPathAdvice } from '../node/mistaken-paths.ts';

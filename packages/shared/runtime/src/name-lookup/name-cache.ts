@@ -1,6 +1,5 @@
-import { errorCode, errorMessage, LicError } from '../errors.ts';
-import type { Runtime, Timer } from '../runtime.ts';
-import { type LookupFailure, type LookupListener, lookupLimits } from './lookup.ts';
+import { errorCode, errorMessage, LicError, type LookupFailure, type LookupOptions, type Timer } from '@lic/interfaces';
+import { lookupLimits } from './lookup-limits.ts';
 
 /** One IP address of a name. */
 export interface HostAddress {
@@ -12,18 +11,6 @@ type Found = (error: Error | null, found: string | HostAddress[], family?: numbe
 
 /** The form of Node's `dns.lookup`, and of the option `lookup` of its sockets. */
 export type Resolver = (host: string, options: { all?: boolean | undefined }, found: Found) => void;
-
-/** How one caller waits for a name. */
-export interface LookupOptions {
-  readonly runtime: Pick<Runtime, 'setTimer'>;
-  readonly signal?: AbortSignal | undefined;
-  /**
-   * The longest wait for the resolver. Default: `lookupLimits.lookupMsMax`. The lookup itself continues, and its answer
-   * serves the next caller.
-   */
-  readonly lookupMsMax?: number | undefined;
-  readonly onLookup?: LookupListener | undefined;
-}
 
 interface Answer {
   readonly addresses: HostAddress[];

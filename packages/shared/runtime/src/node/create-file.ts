@@ -1,5 +1,5 @@
 import { constants, type FileHandle, open, rm } from 'node:fs/promises';
-import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces/internal';
+import { type BusyFileOptions, retryWhileBusy } from '../files/busy-file.ts';
 import { setPrivateAcl } from './private-acl.ts';
 
 /** The mode of a new file, less the umask, or `private` for a file with a secret, which works on Windows too. */

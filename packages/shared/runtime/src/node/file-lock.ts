@@ -17,7 +17,7 @@ import {
 import { hostname, constants as osConstants } from 'node:os';
 import { delimiter, dirname } from 'node:path';
 import { errorCode, LicError } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
+import { isTransient } from '../system-errors/error-kinds.ts';
 
 /** A lock of this process. Its child processes don't inherit it. */
 export interface FileLock {

@@ -1,7 +1,7 @@
 import { type FileHandle, open, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { type BusyFileOptions, retryWhileBusy } from '@lic/interfaces/internal';
 import { type DraftFileSystem, replaceAtomically } from '../files/atomic-replacement.ts';
+import { type BusyFileOptions, retryWhileBusy } from '../files/busy-file.ts';
 import { createFile, type FileAccess } from './create-file.ts';
 
 interface ReplaceOptions {

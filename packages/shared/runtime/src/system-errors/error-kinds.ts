@@ -1,4 +1,4 @@
-import { errorCode, isLicError } from './errors.ts';
+import { errorCode, isLicError } from '@lic/interfaces';
 
 /**
  * When a retry after an error of the operating system may succeed:

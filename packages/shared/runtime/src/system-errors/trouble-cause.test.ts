@@ -1,6 +1,6 @@
+import { LicError } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { troubleCauseOf } from './cause.ts';
-import { LicError } from './errors.ts';
+import { troubleCauseOf } from './trouble-cause.ts';
 
 const systemError = (code: string) => Object.assign(new Error('Failed.'), { code });
 const wrapped = (cause: unknown) => new Error('Failed.', { cause });

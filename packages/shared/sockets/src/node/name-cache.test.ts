@@ -1,5 +1,5 @@
 import { LicError, type LookupOptions, lookupFailureOf } from '@lic/interfaces';
-import { lookupLimits, NameCache, type Resolver } from '@lic/interfaces/internal';
+import { lookupLimits, NameCache, type Resolver } from '@lic/runtime/internal/name-lookup';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { dialWithin } from './dial-within.ts';

@@ -3,7 +3,7 @@ import { type LookupAddress, lookup as systemLookup } from 'node:dns';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { type ConnectionOptions, connect as connectTls, createSecureContext, type SecureContext } from 'node:tls';
 import { errorCode, type LookupOptions, type Runtime, type Timer } from '@lic/interfaces';
-import { NameCache } from '@lic/interfaces/internal';
+import { NameCache } from '@lic/runtime/internal/name-lookup';
 import type { Address } from '../address.ts';
 import { peerProtocol } from './overload/handshake-queue.ts';
 import { warnIfChanged } from './private-apis/expect-private-api.ts';

@@ -1,5 +1,5 @@
 import { parsePolicy } from '@lic/core/internal/policy-text';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { CapacityReport } from '../queries/capacity-report.ts';

@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import type { EstimateQuery } from '../queries/usage-reader.ts';
 import { msAt, Story, timeAt } from '../testing/records.ts';

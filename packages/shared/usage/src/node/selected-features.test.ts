@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import { parseUsageLine } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { seededRandom } from '@lic/testkit/internal';
 import { expect, it } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';

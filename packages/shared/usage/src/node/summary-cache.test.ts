@@ -3,7 +3,7 @@ import { copyFile, readdir, readFile, rename, rm, stat, writeFile } from 'node:f
 import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it, vi } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';

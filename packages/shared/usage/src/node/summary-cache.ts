@@ -3,7 +3,7 @@ import { readdir, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { parseUsageLine, readUsageFileName } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { entryOf } from '../records/seat-records.ts';
 import type { Shift } from '../time/shifts.ts';
 import { DirectoryMembers, type MembersRecord, type StoredMembers } from '../tracking/directory-members.ts';

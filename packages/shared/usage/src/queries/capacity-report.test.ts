@@ -1,5 +1,5 @@
-import { hourMs } from '@lic/interfaces/internal';
 import { usageSchema } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { msAt, Story, timeAt } from '../testing/records.ts';
 import { CapacityReport } from './capacity-report.ts';

@@ -1,6 +1,6 @@
 import type { LedgerCommand, LedgerReply, LicenseFeature, UsageLine } from '@lic/core';
 import { createLedger, encodeCommand, ledgerVersions, parseUsageLine } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { type Models, SeatEstimate } from '../renewal/estimate.ts';
 import { MonthTotals } from '../statement/month-totals.ts';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { summaryCsv } from '../csv/summary-csv.ts';
 import { november, summaryWith } from '../testing/feature-rows.ts';

@@ -1,6 +1,6 @@
-import { hourMs } from '@lic/interfaces/internal';
 import type { FeatureUse } from '@lic/protocol/api';
 import { adviceDetails, adviceSentence } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { denied, featureRow, november, summaryWith } from '../testing/feature-rows.ts';
 import { advise } from './advise.ts';

@@ -1,6 +1,7 @@
-import { dayMs, pluralForm } from '@lic/interfaces/internal';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Sizing } from '@lic/protocol/internal/api';
+import { dayMs } from '@lic/runtime/internal/durations';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { countText, hoursText, numberText, peopleText, percentText, unitOf } from './wording.ts';
 
 /** The reasons for a recommended count. docs/reference/advice.md lists them. */

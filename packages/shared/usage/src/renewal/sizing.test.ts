@@ -1,5 +1,5 @@
-import { hourMs } from '@lic/interfaces/internal';
 import { usageSchema } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';

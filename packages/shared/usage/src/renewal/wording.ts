@@ -1,4 +1,5 @@
-import { hourMs, pluralForm } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
+import { pluralForm } from '@lic/runtime/internal/text';
 
 /** `toLocaleString` would look up the locale for each of thousands of features. */
 const numbers = new Intl.NumberFormat('en-US');

@@ -1,5 +1,5 @@
 import type { Statement } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { TimeSpan } from '../records/selection.ts';
 import type { PlacedRecord } from '../time/timeline.ts';
 

@@ -1,5 +1,5 @@
 import type { RecordedSeats, UsageRecord } from '@lic/core';
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import type { UnchainedRecord } from '../records/mask.ts';
 import { type SummaryOptions, UsageReport } from './usage-summary.ts';

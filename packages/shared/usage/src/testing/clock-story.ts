@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import type { UnchainedRecord } from '../records/mask.ts';
 import { Story } from './records.ts';
 

@@ -1,7 +1,7 @@
 import { appendFile } from 'node:fs/promises';
 import type { LicenseFeature } from '@lic/core';
 import { beginsUsageFile, chainRecord, chainStart, usageFileName } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import type { UnchainedRecord } from '../records/mask.ts';
 
 /** Hours count from 20 October 2026, UTC. On the 25th, Berlin sets its clocks back. */

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { UnchainedRecord } from '../records/mask.ts';
 
 /** From record `n` on, real time is license time plus `offsetMs`. A list of shifts is sorted by `n`. */

@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { createMask } from '../records/mask.ts';

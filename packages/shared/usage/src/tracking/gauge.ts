@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { HoldTimes } from './hold-times.ts';
 import { ParallelJobs } from './parallel-jobs.ts';
 import { type Reading, SeriesWriter } from './series.ts';

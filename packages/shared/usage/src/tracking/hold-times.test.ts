@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { msAt } from '../testing/records.ts';
 import { HoldTimes } from './hold-times.ts';

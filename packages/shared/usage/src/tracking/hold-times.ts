@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { entryOf } from '../records/seat-records.ts';
 
 /** The hold that is assumed until the record has one. */

@@ -1,6 +1,6 @@
 import type { Price, PriceList } from '@lic/core';
 import { poolKey } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** A price that a policy has set, changed or removed. It is plain JSON. */
 export interface PriceChange extends Pick<Price, 'feature' | 'version'> {

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { call, checkin, type Fields, holds, jump, result, type Scenario, type Steps, store } from './steps.ts';
 import { setup } from './values.ts';
 

@@ -1,5 +1,5 @@
 // A laptop changes networks, sleeps, meets a hotel's gateway, or has a wrong date for a while.
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { cutOff, grant, granted, heartbeatAnswer, holding, reply, resumes, start } from './servers.ts';
 import {
   allowAllBut,

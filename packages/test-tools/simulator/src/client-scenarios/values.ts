@@ -1,8 +1,8 @@
 import { canonicalize, ed25519Scheme, sha256Hex } from '@lic/core';
 import { signBorrowToken } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import type { WelcomeMessage } from '@lic/protocol';
 import { welcomeText } from '@lic/protocol/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type Feature, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 
 export const leaseMs = 60_000;

@@ -1,6 +1,6 @@
 import { canonicalize } from '@lic/core';
 import { type BorrowTokenFields, signBorrowToken } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { lendable, licenseSets } from './license-sets.ts';
 import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';

@@ -1,4 +1,4 @@
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { type FaultInjector, type FaultTools, type Injected, someProduct } from './fault.ts';

@@ -1,6 +1,6 @@
 import { type CheckoutOptions, type Client, createClient, type Grant } from '@lic/client';
 import { errorCode, type TransportFactory } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { VirtualRuntime } from '@lic/testkit';
 import { type BalancerName, balancerNames, type ClientPath } from './balancers.ts';
 import type { SetbackKind } from './full-disk-exception.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { Findings } from './model/findings.ts';
 import { Knowledge } from './model/knowledge.ts';
 import { type MonthPlan, planMonth } from './plan.ts';

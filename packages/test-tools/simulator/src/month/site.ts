@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom, SeenAs, VirtualRuntime } from '@lic/testkit';
 import type { Order } from '@lic/vendor';
 import { promised } from './model/knowledge.ts';

@@ -1,5 +1,5 @@
 import type { Ledger, LedgerCommand, LedgerEvent, LedgerResult } from '@lic/core';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { seatPools } from '../checks/seat-pools.ts';
 import type { Coverage } from './rare-paths.ts';
 

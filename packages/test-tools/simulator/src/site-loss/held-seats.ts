@@ -1,5 +1,5 @@
 import type { GrantView, Ledger } from '@lic/core';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { Beliefs, type Believed } from '../checks/beliefs.ts';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
 import { instanceOf, leadersWith, ledgerOf, type Stage } from './stage.ts';

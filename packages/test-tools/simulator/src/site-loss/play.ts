@@ -1,6 +1,6 @@
 import { timingProfiles } from '@lic/core/internal';
 import { errorCode, errorMessage } from '@lic/interfaces';
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { type BrokenPromise, Violation } from '../checks/violation.ts';
 import { Cluster } from '../cluster/cluster.ts';

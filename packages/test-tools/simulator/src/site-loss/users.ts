@@ -1,7 +1,7 @@
 import { type BorrowStore, type CheckoutOptions, type Client, type Grant, isDenialError } from '@lic/client';
 import { errorCode, errorMessage } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
 import { sleep } from '@lic/runtime/internal/async';
+import { hourMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import type { HeldSeats } from './held-seats.ts';

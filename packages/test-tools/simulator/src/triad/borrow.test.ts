@@ -1,7 +1,7 @@
 import { openBorrow } from '@lic/client';
 import { signBorrowToken, verifyBorrowToken } from '@lic/core/internal';
-import { hourMs, minuteMs } from '@lic/interfaces/internal';
 import type { BorrowMessage } from '@lic/protocol/internal';
+import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';

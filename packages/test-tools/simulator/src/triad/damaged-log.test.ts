@@ -1,6 +1,6 @@
-import { dayMs, hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { type ClusterServer, usageDirectory } from '../cluster/cluster-server.ts';

@@ -1,4 +1,4 @@
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import type { ClusterOptions } from '../cluster/cluster.ts';
 import { answered, recover, restartAlone, roleAt, rolesAt, triadWith } from './ended-roles.test.fixture.ts';

@@ -1,7 +1,7 @@
 import type { AdminRole } from '@lic/core';
 import { adminKeyOf } from '@lic/core/internal';
-import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

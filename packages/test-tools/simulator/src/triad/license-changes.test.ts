@@ -1,6 +1,6 @@
 import type { Grant } from '@lic/client';
 import { joinLicenses, licenseHash, parseLicense } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { virtualEpochMs } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';

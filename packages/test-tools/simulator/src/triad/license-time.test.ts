@@ -1,4 +1,4 @@
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { minuteMs, Site } from './license-time.test.fixture.ts';

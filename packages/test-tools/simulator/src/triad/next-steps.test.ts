@@ -1,7 +1,8 @@
 // The advice after the loss of a site, on three servers. The first two are in site A, and the third is in site B.
-import { hourMs } from '@lic/interfaces/internal';
+
 import type { StatusReport } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { openingMs, recover, recoveredOnThird, rejoin, start, startStale, twoSeats } from './rivals.test.fixture.ts';

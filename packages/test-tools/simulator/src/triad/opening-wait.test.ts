@@ -1,7 +1,7 @@
 import { frozenWaitVersion } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
-import { minuteMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,7 +1,7 @@
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
-import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster } from '../cluster/cluster.ts';

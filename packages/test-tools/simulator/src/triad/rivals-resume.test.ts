@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';

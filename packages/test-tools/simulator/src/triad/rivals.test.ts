@@ -1,5 +1,5 @@
 import { type Client, createClient } from '@lic/client';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { vendor } from '../cluster/cluster-license.ts';

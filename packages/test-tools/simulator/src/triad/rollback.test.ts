@@ -1,6 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
-import { hourMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { borrowStore } from '../cluster/borrow-store.ts';

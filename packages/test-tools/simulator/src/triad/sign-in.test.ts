@@ -1,9 +1,9 @@
 import { sha256Hex } from '@lic/core';
 import { adminKeyOf, signInsVersion } from '@lic/core/internal';
 import { type IdentityProvider, LicError } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { AdminRequest } from '@lic/protocol';
+import { hourMs } from '@lic/runtime/internal/durations';
 import type { SignInOptions } from '@lic/server-app';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

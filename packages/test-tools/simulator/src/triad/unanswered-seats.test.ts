@@ -1,6 +1,6 @@
 // Guarantee M5 Recovery: a recovery commits the requests that a leader had logged while it was cut off.
 import type { Client } from '@lic/client';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { virtualEpochMs } from '@lic/testkit/internal';
 import type { Feature } from '../cluster/cluster-license.ts';

@@ -1,8 +1,8 @@
 import type { ReadPlace, StoragePlace } from '@lic/hosting/internal';
 import { LicError, type Runtime } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { Database, type Guard, settingsOf } from '@lic/postgres';
 import { sleep } from '@lic/runtime/internal/async';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { errorOf } from '../errors.ts';
 import { createTables, hasTables } from '../tables.ts';
 import { exportItems, hasCustomers } from './export-items.ts';

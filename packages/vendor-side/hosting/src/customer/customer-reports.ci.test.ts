@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { adminKeyOf } from '@lic/core/internal';
 import { silentLogger as logger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { latch, testReports } from '../reports/reports.test.fixture.ts';
 import { openSharedStorage } from '../storage/shared/shared-storage.ts';

@@ -1,9 +1,9 @@
 import type { Ledger, LedgerResult } from '@lic/core';
 import { readUsageFileName } from '@lic/core/internal';
 import { errorMessage, type Logger, type Runtime } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { TokenBucket } from '@lic/overload';
 import { type ClientMessage, type Notice, notice } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { ServerHost } from '@lic/server-app';
 import { isAction } from '@lic/server-app/internal';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';

@@ -1,6 +1,6 @@
 import type { Ledger, PersonalKeyView } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** How long before an expiry, and after a restore, the administrator is told. */
 const shownMs = 14 * dayMs;

@@ -1,5 +1,5 @@
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';

@@ -1,10 +1,10 @@
 import type { Ledger } from '@lic/core';
 import type { SurplusView } from '@lic/core/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { type Notice, notice } from '@lic/protocol';
 import { protocolLimits } from '@lic/protocol/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { HostControls } from '@lic/server-app';
 import * as z from 'zod';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';

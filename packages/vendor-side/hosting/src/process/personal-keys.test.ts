@@ -1,5 +1,5 @@
 import { adminKeyOf, personalAccessIdOf } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it, vi } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';

@@ -1,5 +1,5 @@
 import type { Logger, Runtime } from '@lic/interfaces';
-import { systemErrorKind } from '@lic/interfaces/internal';
+import { systemErrorKind } from '@lic/runtime/internal/system-errors';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 

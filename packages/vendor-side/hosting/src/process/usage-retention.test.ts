@@ -1,6 +1,6 @@
 import { checkUsage } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { TimeGap } from '@lic/server-app/internal';
 import { describe, expect, it } from 'vitest';
 import * as z from 'zod';

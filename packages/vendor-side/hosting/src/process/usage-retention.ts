@@ -1,6 +1,6 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { oldUsageFiles, type TimeGap } from '@lic/server-app/internal';
 import type { DeleteOldUsage } from '../customer/customer-server-contract.ts';
 import { lengthOf } from '../customer/time-gaps.ts';

@@ -1,5 +1,5 @@
 import { silentLogger } from '@lic/interfaces';
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { Compaction } from './compaction.ts';

@@ -1,4 +1,4 @@
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import type { Wordings } from './words.ts';
 
 /** The most machines that a sentence names. A sale may have a thousand. */

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { type FieldProblem, field, labelled, optionOf } from './fields.ts';
 import { orderText, type RecordedOrder, reasonName } from './recorded-order.ts';
 import type { Reader, Wordings } from './words.ts';

@@ -1,4 +1,4 @@
-import { plain, plural } from '@lic/interfaces/internal';
+import { plain, plural } from '@lic/runtime/internal/text';
 import { choice, field } from './fields.ts';
 import { orderText, type RecordedOrder } from './recorded-order.ts';
 import { type Quantities, quantitiesText, type Reader, type Wordings } from './words.ts';

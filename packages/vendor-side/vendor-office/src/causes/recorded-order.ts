@@ -1,4 +1,4 @@
-import { plain, plural } from '@lic/interfaces/internal';
+import { plain, plural } from '@lic/runtime/internal/text';
 import type { Reader } from './words.ts';
 
 /** What a recorded order has changed. */

@@ -1,5 +1,5 @@
 import type { LicenseServer } from '@lic/core';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { untilText, type Wordings } from './words.ts';
 
 type Addressed = Pick<LicenseServer, 'name' | 'address'>;

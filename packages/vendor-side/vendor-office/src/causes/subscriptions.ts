@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { field } from './fields.ts';
 import type { Wordings } from './words.ts';
 

@@ -1,4 +1,4 @@
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { type Quantities, quantitiesText, type Reader, untilText, type Wordings } from './words.ts';
 
 type Named = {

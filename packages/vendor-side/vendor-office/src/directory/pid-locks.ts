@@ -6,7 +6,7 @@ import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
-import { retryWhileBusy } from '@lic/interfaces/internal';
+import { retryWhileBusy } from '@lic/runtime/internal/files';
 import { type ProcessCalls, runningProcess } from '@lic/runtime/internal/running-process';
 import { lockAbandonedMs } from '../store/office-store.ts';
 import { makeWorkDirectory } from './access.ts';

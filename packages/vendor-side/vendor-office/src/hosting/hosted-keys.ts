@@ -1,6 +1,6 @@
 import { accessSecretOf, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
 import { paidUntil, saleIfAny, signedMoveOf, whyEnded } from '../issuing/places/sale.ts';

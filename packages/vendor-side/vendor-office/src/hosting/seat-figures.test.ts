@@ -1,6 +1,6 @@
 import type { HostedFigures } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it, vi } from 'vitest';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import { SampleOffice } from '../testing/sample-office.ts';

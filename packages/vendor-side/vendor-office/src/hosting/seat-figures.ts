@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { cancellationMark, type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import * as z from 'zod';
 import { dayAt, dayOf } from '../input/calendar.ts';
 import { folders, parseJsonDocument, readJson } from '../store/documents.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
 
 /** A day in UTC, counted from 1970-01-01. `Infinity` is the last day of something permanent. */

@@ -1,7 +1,7 @@
 import { parseJson } from '@lic/core';
 import { licenseFilesMax, licenseLimits, licenseSchema, licenseServerSchema } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import * as z from 'zod';
 import { checkInput } from './check-input.ts';
 

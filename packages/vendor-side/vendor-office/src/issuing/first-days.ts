@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
 import type { Holding } from '../journal/entries.ts';
 

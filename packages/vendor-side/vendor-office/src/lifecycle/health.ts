@@ -1,6 +1,6 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { errorMessage, isLicError, type LicError, type Logger, type Timer } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import type { Office } from '../office/office.ts';
 import { folders } from '../store/documents.ts';
 import { hasProblem, isMerging, skipDamaged } from '../store/faults.ts';

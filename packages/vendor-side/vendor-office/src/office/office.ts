@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { refusal } from '../causes/cause.ts';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
 import { type CustomerRecord, customerRecord } from '../customers/customer-record.ts';

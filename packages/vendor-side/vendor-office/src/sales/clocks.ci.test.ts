@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { checkedOffice, products, SampleOffice, vendorKey } from '../testing/sample-office.ts';

@@ -1,6 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { dayMs, hourMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import { featuresFor, firstDayOf, graceEndOf, lastDayIn, poolOf } from '../issuing/features.ts';
 import { expanded } from '../issuing/holdings/recorded.ts';

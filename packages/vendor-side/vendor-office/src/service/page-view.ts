@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { plain, pluralForm } from '@lic/interfaces/internal';
+import { plain, pluralForm } from '@lic/runtime/internal/text';
 import { html, raw } from 'hono/html';
 import { type Customer, productLines } from '../customers/customer-list.ts';
 import type { Catalog } from '../input/catalog.ts';

@@ -1,5 +1,5 @@
 // What clerks are told about imported subscribers, on the list of invoices. All functions are pure.
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { dayOf } from '../input/calendar.ts';
 import { covers, type Grant, grantOf, itemsOf } from '../issuing/subscription/items.ts';
 import { eventsIn, paidPeriods, type Recorded } from '../issuing/subscription/paid-periods.ts';

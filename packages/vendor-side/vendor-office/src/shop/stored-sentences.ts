@@ -1,6 +1,6 @@
 import type { TimelineLoss } from '@lic/core';
 import { firstDayText } from '@lic/core/internal';
-import { pluralForm } from '@lic/interfaces/internal';
+import { pluralForm } from '@lic/runtime/internal/text';
 import { type Cause, inWords } from '../causes/cause.ts';
 
 /**

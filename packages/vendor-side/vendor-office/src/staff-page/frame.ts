@@ -1,4 +1,4 @@
-import { visible } from '@lic/interfaces/internal';
+import { visible } from '@lic/runtime/internal/text';
 import { html, raw } from 'hono/html';
 import { blankFormId, form } from './parts.ts';
 import { policy, style } from './style.ts';

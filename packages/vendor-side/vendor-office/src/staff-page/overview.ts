@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { html } from 'hono/html';
 import type { Customer } from '../customers/customer-list.ts';
 import type { Problem } from '../lifecycle/problems.ts';

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 

@@ -1,4 +1,4 @@
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import { quantitiesText } from '../causes/words.ts';

@@ -1,5 +1,5 @@
 import { ed25519Scheme, keyIdOf, type LicenseSigner, sha256Hex } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { LicenseRequest } from '../input/request.ts';
 import { Office } from '../office/office.ts';
 import { Activations } from '../sales/activations.ts';

@@ -1,6 +1,6 @@
 import { sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
 import { customerIdSchema } from '../journal/entries.ts';

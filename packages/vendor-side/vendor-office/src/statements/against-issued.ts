@@ -1,6 +1,7 @@
 import { type License, licenseHash, type SeatTimeline, type Statement, seatTimelines } from '@lic/core';
 import { incompleteReasons, licenseSetHash, monthSpan, poolKey, stepCount } from '@lic/core/internal';
-import { dayMs, plain } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
+import { plain } from '@lic/runtime/internal/text';
 import type { RevokedList } from '../customers/revocations.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { type Finding, minuteText } from './finding.ts';

@@ -7,7 +7,7 @@ import {
   statementSignedBytes,
 } from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { checkInput } from '../input/check-input.ts';
 
 const schema = statementSchema();

@@ -1,5 +1,5 @@
 import { LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import type { ErasureEntry, JournalEntry } from '../journal/entries.ts';
 import type { Journal } from '../journal/journal.ts';
 

@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it, onTestFinished } from 'vitest';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import type { Order } from '../input/order.ts';

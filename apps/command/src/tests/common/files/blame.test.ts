@@ -6,7 +6,7 @@ import { asConfigError } from '@lic/common/src/config/as-config-error.ts';
 import { loadOrMakeIdentity, readIdentity, readVendorKey } from '@lic/common/src/keys/key-files.ts';
 import { listServers } from '@lic/common/src/remote/server-list.ts';
 import { errorMessage } from '@lic/interfaces';
-import { isTransient } from '@lic/interfaces/internal';
+import { isTransient } from '@lic/runtime/internal/system-errors';
 import { writeBackup } from '@lic/server/src/backup/backup-file.ts';
 import { readRecord } from '@lic/server/src/site/local-site.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -29,10 +29,12 @@ it('loads few modules for a job that has an agent', () => {
   expect([...packages].sort()).toEqual([
     '@commander-js/extra-typings',
     '@lic/interfaces',
-    '@lic/interfaces/internal',
     '@lic/runtime',
     '@lic/runtime/internal/async',
+    '@lic/runtime/internal/durations',
     '@lic/runtime/internal/files',
+    '@lic/runtime/internal/input',
     '@lic/runtime/internal/running-process',
+    '@lic/runtime/internal/text',
   ]);
 });

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { adminKeyOf } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { LiveSettings } from '@lic/server/src/daemon/live-settings.ts';
 import { spawnSync } from '@lic/support/children';
 import { askHttp, type HttpRequest } from '@lic/support/http-client';

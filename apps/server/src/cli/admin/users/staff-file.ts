@@ -5,7 +5,7 @@ import { markedColumnText } from '@lic/common/src/system/marked-columns.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
 import type { RowChoice } from '@lic/http-api/internal';
 import { decodeSheet, readStaffList } from '@lic/http-api/internal/users';
-import { plural } from '@lic/interfaces/internal';
+import { plural } from '@lic/runtime/internal/text';
 import { warn } from './user-requests.ts';
 
 /** One wrong column may cause a warning for each row. */

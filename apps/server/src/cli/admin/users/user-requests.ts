@@ -2,8 +2,8 @@ import { plain, printError } from '@lic/common/src/output/print.ts';
 import type { Ask } from '@lic/common/src/remote/admin.ts';
 import type { AskUsers } from '@lic/http-api/internal/users';
 import { isLicError, LicError } from '@lic/interfaces';
-import { plural } from '@lic/interfaces/internal';
 import type { VerbResult } from '@lic/protocol/internal/api';
+import { plural } from '@lic/runtime/internal/text';
 
 /** Gives the results of the verbs for personal keys their types. */
 export function askingUsers(ask: Ask, signal?: AbortSignal): AskUsers {

@@ -2,7 +2,7 @@
 // Meanwhile its subscription is renewed or pauses, and at the end the customer may come back with a new key.
 import { endpointOf } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { SeededRandom } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit/internal';

@@ -1,6 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';

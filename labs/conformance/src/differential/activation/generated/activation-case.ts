@@ -1,6 +1,6 @@
 // Plays a generated history of an activation, and compares each program with the model.
 import { isDeepStrictEqual } from 'node:util';
-import { dayMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, minuteMs } from '@lic/runtime/internal/durations';
 import { sleep, until } from '@lic/support/waiting';
 import * as z from 'zod';
 import { expectThat, Refusal } from '../../../runner/expectations.ts';

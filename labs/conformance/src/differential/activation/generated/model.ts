@@ -1,5 +1,5 @@
 // The rule of docs/reference/activation.md for one user with one activation. Pure.
-import { dayMs, hourMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { hosts, type Route, type RouteState } from '../network.ts';
 import type { Call, History } from './history.ts';
 

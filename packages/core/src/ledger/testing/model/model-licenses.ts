@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { PolicyDocument, PolicyRule } from '../../../policy/document.ts';
 import { licenseText, startMs, type TestFeature } from '../ledger-fixture.ts';
 

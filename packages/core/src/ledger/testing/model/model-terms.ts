@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { compareVersions } from '../../../license/feature-versions.ts';
 import type { LedgerSettings } from '../../commands/commands.ts';
 import type { TestFeature } from '../ledger-fixture.ts';

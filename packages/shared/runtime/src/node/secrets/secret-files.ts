@@ -6,7 +6,7 @@ import { mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { errorMessage, LicError } from '@lic/interfaces';
-import type { BusyFileOptions } from '@lic/interfaces/internal';
+import type { BusyFileOptions } from '../../files/busy-file.ts';
 import { replaceFileWith } from '../files.ts';
 import { type Exposure, exposureOf, packageRootOf } from './exposure.ts';
 import { appendRules, hasOnlySecretRules, hasRules, readIgnoreFile, selfRule } from './ignore-file.ts';

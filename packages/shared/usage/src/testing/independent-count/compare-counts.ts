@@ -1,8 +1,8 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { dayMs } from '@lic/interfaces/internal';
 import type { Usage } from '@lic/protocol/api';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { seededRandom } from '@lic/testkit/internal';
 import { directoryReader } from '../../node.ts';

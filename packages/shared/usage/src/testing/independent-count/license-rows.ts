@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 
 /** A pool, or a feature that the suite or the tokens in `pool` serve. */
 export interface Row {

@@ -1,5 +1,5 @@
 import type { LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 
 /** The days that follow have the end of a month, and changes of the clocks in Europe and in Australia. */

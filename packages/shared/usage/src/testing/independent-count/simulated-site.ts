@@ -1,7 +1,7 @@
 import type { AddedLine, LedgerCommand, LedgerEvent, LedgerReply } from '@lic/core';
 import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
 import { parsePolicy } from '@lic/core/internal/policy-text';
-import { dayMs, minuteMs } from '@lic/interfaces/internal';
+import { dayMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { ClientLog, type Wanted } from './client-log.ts';
 import { type Habits, licenseText, randomLicenses, randomPolicy, startMs, users } from './random-terms.ts';

@@ -1,5 +1,5 @@
-import { dayMs } from '@lic/interfaces/internal';
 import type { StatusReport } from '@lic/protocol';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Findings } from './findings.ts';
 import { type Knowledge, promised } from './knowledge.ts';
 

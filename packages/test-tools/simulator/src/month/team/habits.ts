@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { whyFull } from '../model/knowledge.ts';
 import type { TeamKey } from '../model/team-key.ts';

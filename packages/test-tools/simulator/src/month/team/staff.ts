@@ -1,7 +1,7 @@
 import { formatPersonalKey, personalPublicKeyOf, personalSecretBytes, personalSecretOf } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
 import type { AdminRequest } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { isLockedOut } from '../model/key-check.ts';
 import { promised } from '../model/knowledge.ts';

@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { minuteMs } from '@lic/interfaces/internal';
+import { minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import { Violation } from '../../checks/violation.ts';
 import type { ClusterServer } from '../../cluster/cluster-server.ts';

@@ -1,7 +1,7 @@
 import type { BorrowStore, Client } from '@lic/client';
 import type { GrantView } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
-import { hourMs } from '@lic/interfaces/internal';
+import { hourMs } from '@lic/runtime/internal/durations';
 import { Violation } from '../../checks/violation.ts';
 import { borrowStore } from '../../cluster/borrow-store.ts';
 import { returnFeatures } from '../licenses.ts';

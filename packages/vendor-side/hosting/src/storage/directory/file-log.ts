@@ -1,8 +1,8 @@
 import { basename, dirname } from 'node:path';
 import { type FileSystem, LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
-import { systemErrorKind } from '@lic/interfaces/internal';
 import { closeQuietly, readAroundErrors, sealOffset, writeFully } from '@lic/replication/internal';
 import { replaceAtomically } from '@lic/runtime/internal/files';
+import { systemErrorKind } from '@lic/runtime/internal/system-errors';
 import {
   amendmentOf,
   type CustomerLog,

@@ -1,5 +1,5 @@
 import { errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SharingProblem } from '../hosting-storage.ts';
 import { ClockCheck } from './clock-check.ts';
 import { sharedLimits } from './shared-limits.ts';

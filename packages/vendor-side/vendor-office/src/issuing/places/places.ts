@@ -1,7 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { isSameHost, reducedHostId } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import { plain } from '@lic/interfaces/internal';
+import { plain } from '@lic/runtime/internal/text';
 import { type Day, dateOf, dayAt, dayOf } from '../../input/calendar.ts';
 import type { Catalog } from '../../input/catalog.ts';
 import { orderInvalid } from '../../input/order.ts';

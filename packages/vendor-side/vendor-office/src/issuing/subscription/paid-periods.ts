@@ -1,4 +1,4 @@
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { dayOf } from '../../input/calendar.ts';
 import type { LicenseEntry, PeriodEvent } from '../../journal/entries.ts';
 

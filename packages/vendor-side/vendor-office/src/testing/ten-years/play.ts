@@ -1,5 +1,5 @@
 import { errorMessage } from '@lic/interfaces';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
 import { seededRandom } from '@lic/testkit/internal';

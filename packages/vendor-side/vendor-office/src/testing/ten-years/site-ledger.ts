@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { addLicenses, type GrantView, type LedgerCommand, type LedgerReply, type License } from '@lic/core';
 import { createLedger, encodeCommand, ledgerVersions, licenseFilesMax } from '@lic/core/internal';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SentFile } from './checks/sent-file.ts';
 
 type Unstamped<Command = LedgerCommand> = Command extends LedgerCommand ? Omit<Command, 'at'> : never;

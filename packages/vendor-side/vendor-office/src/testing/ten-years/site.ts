@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { type GrantView, sha256Hex } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';
 import type { CheckedFile } from './checks/issued-files.ts';
 import { isConfirmed } from './checks/sent-file.ts';

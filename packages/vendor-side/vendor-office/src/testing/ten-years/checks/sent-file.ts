@@ -1,5 +1,5 @@
 import type { License, LicenseFeature } from '@lic/core';
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import type { Concern } from '../../../issuing/concern.ts';
 import { type Feature, poolKey, servedBy } from '../model/catalog.ts';
 import type { Pool } from '../model/pools.ts';

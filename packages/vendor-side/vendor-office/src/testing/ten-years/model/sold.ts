@@ -1,6 +1,6 @@
 // What was paid for. This directory follows docs/reference/vendor-office.md, and runs no code of the office.
 
-import { dayMs } from '@lic/interfaces/internal';
+import { dayMs } from '@lic/runtime/internal/durations';
 import { type Product, termsOf } from './catalog.ts';
 
 /** A line of an invoice. Days are counted from 1970. */
