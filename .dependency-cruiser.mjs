@@ -164,6 +164,14 @@ export default {
       to: { dependencyTypes: ['npm-no-pkg', 'npm-unknown', 'npm-dev'] },
     },
     {
+      name: 'testkit-is-for-tests',
+      comment:
+        'Production code takes virtual time from `@lic/runtime/internal/virtual`, and networks and log stores in memory from `@lic/replication/internal/in-memory`.',
+      severity: 'error',
+      from: { path: '^(packages|apps|examples)/', pathNot: [testFile, '^packages/test-tools/'] },
+      to: { path: '^packages/test-tools/testkit/' },
+    },
+    {
       name: 'tests-are-not-imported',
       comment:
         'Production code must not import tests. The simulator is a test, and may use the test support of others.',

@@ -346,6 +346,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../../packages/shared/replication
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../packages/shared/runtime
@@ -355,9 +358,6 @@ importers:
       '@lic/sockets':
         specifier: workspace:*
         version: link:../../packages/shared/sockets
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -386,6 +386,9 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -438,9 +441,6 @@ importers:
       '@lic/server-app':
         specifier: workspace:*
         version: link:../../packages/server-app
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -460,6 +460,9 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -1006,9 +1009,6 @@ importers:
       '@lic/support':
         specifier: workspace:*
         version: link:../support
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../packages/test-tools/testkit
     devDependencies:
       pnpm:
         specifier: 10.34.9
@@ -1388,9 +1388,6 @@ importers:
         specifier: workspace:*
         version: link:../runtime
     devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -1402,9 +1399,6 @@ importers:
         specifier: workspace:*
         version: link:../../interfaces
     devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../../test-tools/testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1520,6 +1514,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../../shared/replication
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../shared/runtime
@@ -1554,6 +1551,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../../shared/replication
       '@lic/runtime':
         specifier: workspace:*
         version: link:../../shared/runtime

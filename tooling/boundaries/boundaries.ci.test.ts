@@ -29,7 +29,7 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/transport-tcp/src/testing/pair.ts': ["import '@lic/testkit';"],
   'packages/transport-tcp/src/tcp.test.fixture.ts': ["import './testing/pair.ts';"],
   'packages/transport-tcp/src/tested.ts': ["import './tcp.test.ts';", 'tests-are-not-imported'],
-  'packages/transport-ws/src/index.ts': ["import '@lic/testkit';", 'transport-ws-imports'],
+  'packages/transport-ws/src/index.ts': ["import '@lic/testkit';", 'transport-ws-imports', 'testkit-is-for-tests'],
   'packages/transport-ws/src/ws.test.ts': ["import '@lic/consensus';", 'transport-ws-tests-import'],
   'packages/test-tools/testkit/src/index.ts': ["import '@lic/interfaces';"],
   'packages/server-app/src/index.ts': ["import '@lic/consensus';", 'server-app-imports'],
@@ -73,6 +73,8 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/shared/runtime/src/internal/text.ts': ['export {};'],
   'packages/core/src/words.ts': ["import '@lic/runtime/internal/text';"],
   'packages/core/src/ticks.ts': ["import '@lic/runtime';", 'pure-packages'],
+  'apps/command/src/rehearsal.ts': ["import '@lic/testkit';", 'testkit-is-for-tests'],
+  'apps/command/src/rehearsal.test.ts': ["import '@lic/testkit';"],
 };
 
 /** Makes each package of the sample importable by its name, with an entry point for each of its source files. */

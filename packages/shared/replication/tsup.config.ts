@@ -1,3 +1,3 @@
 import { preset } from '../../../tooling/bundling/tsup.ts';
 
-export default preset({ entry: ['src/index.ts', 'src/internal.ts'] });
+export default preset({ entry: ['src/index.ts', 'src/internal.ts', 'src/in-memory/index.ts'] });

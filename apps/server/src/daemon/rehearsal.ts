@@ -2,8 +2,9 @@ import { createClient } from '@lic/client';
 import { raft } from '@lic/consensus';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
+import { createMemoryLogStore, createMemoryNetwork, MemoryDisk } from '@lic/replication/internal/in-memory';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
 import { createServer } from '@lic/server-app';
-import { createMemoryLogStore, createMemoryNetwork, createVirtualWorld, MemoryDisk } from '@lic/testkit';
 
 const timing = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
 const settings = { leaseMs: 60_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };

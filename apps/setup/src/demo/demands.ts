@@ -1,5 +1,5 @@
 import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
-import type { SeededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/runtime/internal/virtual';
 import { scaled } from './features.ts';
 import type { Person } from './people.ts';
 

@@ -2,7 +2,7 @@ import { type Client, createClient, type Grant } from '@lic/client';
 import { transportsWith } from '@lic/common/src/remote/server-list.ts';
 import type { Runtime, Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { type Demand, type Job, randomJob } from './demands.ts';
 import type { DemoDirectory } from './demo-directory.ts';
 import type { RunningJob } from './work.ts';

@@ -1,7 +1,7 @@
 import type { GrantView } from '@lic/core';
 import { encodeBase64url } from '@lic/core/internal';
 import { dayMs, hourMs, minuteMs } from '@lic/runtime/internal/durations';
-import type { SeededRandom } from '@lic/testkit';
+import type { SeededRandom } from '@lic/runtime/internal/virtual';
 import { localMs, weekdayOf } from './calendar.ts';
 import { type Demand, type Job, jobOf, randomDurationMs, randomJob } from './demands.ts';
 import type { Person } from './people.ts';

@@ -1,7 +1,7 @@
 import { dayMs, hourMs } from '@lic/runtime/internal/durations';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { Job } from '@lic/setup/src/demo/demands.ts';
 import type { SimulatedTriad } from '@lic/setup/src/demo/simulated-triad.ts';
-import { seededRandom } from '@lic/testkit/internal';
 import type { SiteSize } from './site-size.ts';
 import { featureName, hostName, plainFeatures, scarceSeats, special, userName } from './site-terms.ts';
 

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { randomHistory } from './histories/history.ts';
 import { unexplained } from './histories/model.ts';

@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { activationCase } from './activation/generated/activation-case.ts';
 import { processesOf, randomActivation } from './activation/generated/history.ts';
 import type { Case } from './desk.ts';

@@ -1,8 +1,8 @@
 // What an administrator sees of the policy when the licenses change, and when the policy is checked.
 import { writeFile } from 'node:fs/promises';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { Cluster } from '@lic/simulator';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import { afterAll, expect, it } from 'vitest';
 import { ClusterTerminal } from './cluster-terminal.ts';
 import { follow, printedNotices } from './follow.ts';

@@ -1,9 +1,9 @@
 import { randomInt } from 'node:crypto';
 import { rename, rm } from 'node:fs/promises';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { until } from '@lic/support/waiting';
 import { generatedInput, type SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { BusyCluster } from './busy-cluster.ts';
 

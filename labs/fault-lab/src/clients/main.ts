@@ -1,6 +1,6 @@
 /** The process of a client host. It runs several products until SIGTERM. */
 import { openSync, writeSync } from 'node:fs';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { ClientPlan } from './client-plan.ts';
 import { ClientSlot } from './client-slot.ts';
 import { HeldWatch } from './held-watch.ts';

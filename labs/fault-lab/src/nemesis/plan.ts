@@ -1,6 +1,6 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { serverNames } from '@lic/support/triad-under-test';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 
 /** Faults that destroy no data. A triad recovers from any combination of them, at any time. */
 export const transientFaults = [

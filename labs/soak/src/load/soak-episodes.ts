@@ -1,5 +1,5 @@
 import { type Episode, type FaultKind, planEpisodes } from '@lic/fault-lab/nemesis/plan';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 
 /** Faults that end a server's process, and so erase its leaks. */
 const endsServers: ReadonlySet<FaultKind> = new Set([

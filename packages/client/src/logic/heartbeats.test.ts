@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, test } from 'vitest';
 import { LogicWorld } from '../testing/logic-world.ts';
 import { Entropy } from './entropy.ts';

@@ -1,6 +1,6 @@
 import type { Timer } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import type { LogicTiming } from '../logic/timing.ts';
 import { FakeTriad } from './fake-triad.ts';
 import { fakeServers, type TestFeature, unsignedLicense } from './licenses.ts';

@@ -1,6 +1,6 @@
 import { runtime } from '@lic/runtime';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { sleep, until } from '@lic/support/waiting';
-import { seededRandom } from '@lic/testkit/internal';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';

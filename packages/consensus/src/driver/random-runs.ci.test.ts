@@ -1,5 +1,5 @@
 import type { ConfiguredMember } from '@lic/interfaces';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { type TestServer, TestTriad } from '../testing/test-triad.ts';
 

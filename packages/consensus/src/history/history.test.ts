@@ -1,6 +1,6 @@
 import { isLicError, type LogEntry } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { generatedInput, type SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { storedLog } from '../core/initial-state.ts';
 import { appendEntry, compactLog, lastIndex, lastTerm, truncateFrom } from '../core/log.ts';

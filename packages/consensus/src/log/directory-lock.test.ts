@@ -1,8 +1,7 @@
+import { lockDirectory, type ProcessIdentity } from '@lic/replication/internal';
 import { SimulatedDisk } from '@lic/testkit';
 import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { lockDirectory } from './directory-lock.ts';
-import type { ProcessIdentity } from './process-identity.ts';
 
 /** A process to which all others look alive, or all look dead. */
 const identity = (pid: number, others: 'alive' | 'dead'): ProcessIdentity => ({

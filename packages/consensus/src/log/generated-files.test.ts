@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { generatedInput } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { expect, it } from 'vitest';
 import { inspectSegment } from './segment-inspection.ts';
 import { inspectSnapshot } from './snapshot-files.ts';

@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { testLogStore } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './testing/log-disk.ts';
 import { simulatedLogStore } from './testing/simulated-log-store.ts';

@@ -1,6 +1,6 @@
 import type { FileSystem, LogEntry, LogStore, StoreContents } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { CallKind, DiskCall } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
 import { LogDisk } from './testing/log-disk.ts';

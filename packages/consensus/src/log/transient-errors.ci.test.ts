@@ -1,7 +1,7 @@
 import type { LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
 import { isTransient } from '@lic/runtime/internal/system-errors';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { DiskCall } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './testing/log-disk.ts';
 import { simulatedLogStore } from './testing/simulated-log-store.ts';

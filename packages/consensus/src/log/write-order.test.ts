@@ -1,5 +1,5 @@
 import type { LogStore } from '@lic/interfaces';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { meta, saveSnapshot } from './testing/stored-log.ts';
 import { StrictMachine, segmentFillBytes, writeOf } from './testing/strict-machine.ts';

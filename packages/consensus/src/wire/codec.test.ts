@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { generatedInput } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../core/messages.ts';
 import { decodeMessage, encodeMessage, isBadMessage } from './codec.ts';

@@ -1,7 +1,7 @@
 import type { LogEntry, Runtime } from '@lic/interfaces';
-import { ListMachine } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Applier } from './applier.ts';
+import { ListMachine } from './in-memory/list-machine.ts';
 
 /** A clock that advances by `stepMs` with each read, and timers that the test fires. */
 function slowRuntime(stepMs: number): Runtime & { readonly timers: (() => void)[] } {

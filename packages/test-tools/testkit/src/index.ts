@@ -1,3 +1,27 @@
+export {
+  type CrashLoss,
+  createMemoryLogStore,
+  createMemoryNetwork,
+  type EndStall,
+  type InjectedFault,
+  type Latency,
+  ListMachine,
+  MemoryDisk,
+  type MemoryLogStoreOptions,
+  type MemoryNetwork,
+  type MemoryNetworkOptions,
+  type SeenAs,
+  type TransportCosts,
+  type TransportLimits,
+} from '@lic/replication/internal/in-memory';
+export {
+  createVirtualWorld,
+  type RunLimits,
+  type SeededRandom,
+  type VirtualClockOptions,
+  type VirtualRuntime,
+  type VirtualWorld,
+} from '@lic/runtime/internal/virtual';
 export { type ConsensusSuiteOptions, testConsensus } from './consensus-suite/consensus-suite.ts';
 export type {
   ConsensusCapabilities,
@@ -14,22 +38,11 @@ export type {
   LogStoreSuiteOptions,
 } from './log-store-suite/log-store-subject.ts';
 export { testLogStore } from './log-store-suite/log-store-suite.ts';
-export { ListMachine } from './memory-consensus/list-machine.ts';
 export {
   createMemoryConsensusService,
   type MemoryConsensusService,
   type MemoryConsensusServiceOptions,
 } from './memory-consensus/memory-consensus-service.ts';
-export { type CrashLoss, type EndStall, type InjectedFault, MemoryDisk } from './memory-log-store/memory-disk.ts';
-export { createMemoryLogStore, type MemoryLogStoreOptions } from './memory-log-store/memory-log-store.ts';
-export type { TransportCosts } from './memory-transport/memory-connection.ts';
-export {
-  createMemoryNetwork,
-  type Latency,
-  type MemoryNetwork,
-  type MemoryNetworkOptions,
-  type SeenAs,
-} from './memory-transport/memory-network.ts';
 export { type RateLimitOptions, rateLimitedTransport } from './rate-limited-transport/rate-limited-transport.ts';
 export { testRuntime } from './runtime-suite/runtime-suite.ts';
 export type {
@@ -56,11 +69,7 @@ export { type TransportSuiteOptions, testTransport } from './transport-suite/tra
 export type {
   TransportCapabilities,
   TransportCapability,
-  TransportLimits,
   TransportRelay,
   TransportWorld,
 } from './transport-suite/transport-world.ts';
 export { type GeneratedInput, generatedInput } from './virtual/generated-input.ts';
-export type { SeededRandom } from './virtual/random.ts';
-export type { VirtualClockOptions, VirtualRuntime } from './virtual/virtual-runtime.ts';
-export { createVirtualWorld, type RunLimits, type VirtualWorld } from './virtual/virtual-world.ts';

@@ -1,7 +1,4 @@
 export { delayedLogStore } from './memory-log-store/delayed-log-store.ts';
-export { memoryLimits } from './memory-transport/memory-network.ts';
 export { delayFiles } from './simulated-disk/delay-files.ts';
 export { sectorBytes } from './simulated-disk/simulated-file.ts';
 export { AnswerDelay } from './virtual/answer-delay.ts';
-export { seededRandom } from './virtual/random.ts';
-export { virtualEpochMs } from './virtual/virtual-runtime.ts';

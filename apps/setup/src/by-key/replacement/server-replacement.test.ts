@@ -1,5 +1,6 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { AnswerDelay, seededRandom } from '@lic/testkit/internal';
+import { AnswerDelay } from '@lic/testkit/internal';
 import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { adviceText } from './advice-text.ts';
 import type { MachineFacts, Survey } from './facts.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Runtime, Timer } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 
 const nonceBytes = 32;
 

@@ -1,5 +1,6 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { createVirtualWorld } from '@lic/testkit';
-import { sectorBytes, seededRandom } from '@lic/testkit/internal';
+import { sectorBytes } from '@lic/testkit/internal';
 import { describe, expect, it } from 'vitest';
 import { LogDisk } from './log-disk.ts';
 import { simulatedLogStore } from './simulated-log-store.ts';

@@ -6,8 +6,8 @@ import {
   type SnapshotMeta,
   type StoreContents,
 } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { DiskTiming, SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { fileLogStore } from '../file-log-store.ts';
 import { LogDisk } from './log-disk.ts';
 import { endDiskFaults, injectDiskFault } from './random-disk-faults.ts';

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { LogEntry, LogStore, SnapshotMeta, StoreContents } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { createVirtualWorld, SimulatedDisk } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { type FileLogStoreOptions, fileLogStore } from '../file-log-store.ts';
 
 export type Store = Required<LogStore>;

@@ -1,7 +1,7 @@
 import { basename } from 'node:path';
 import type { FileSystem, LogEntry, LogStore, LogWrite, OpenFile } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { type CallKind, createVirtualWorld, SimulatedDisk } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { segmentBytes, storeOn } from './stored-log.ts';
 
 /** The entry at `index`, with a vote in the term of the same number. */

@@ -8,8 +8,8 @@ import {
   licenseKeyCredential,
   termsVersion,
 } from '@lic/core/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { generatedInput, type SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { afterEach, expect, it } from 'vitest';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 import type { Claimed } from './masked-denial.ts';

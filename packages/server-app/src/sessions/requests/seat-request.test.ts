@@ -1,5 +1,5 @@
 import { hourMs } from '@lic/runtime/internal/durations';
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { borrow, checkout, consume, id } from '../testing/seat-requests.ts';
 import { type Request, TestClient } from '../testing/test-client.ts';

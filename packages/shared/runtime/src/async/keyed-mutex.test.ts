@@ -1,5 +1,5 @@
-import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
+import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { KeyedMutex } from './keyed-mutex.ts';
 import { sleep } from './sleep.ts';
 

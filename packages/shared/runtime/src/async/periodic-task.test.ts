@@ -1,6 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
-import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
+import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { PeriodicTask } from './periodic-task.ts';
 
 /** Records the times of its runs, and stops itself when it has used up its pauses. */

@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
-import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
+import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { sleep } from './sleep.ts';
 
 function setUp() {

@@ -1,5 +1,5 @@
 import type { Timer } from '@lic/interfaces';
-import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
+import { type HeapItem, IndexedHeap } from '../collections/indexed-heap.ts';
 import { type SeededRandom, seededRandom } from './random.ts';
 import { type VirtualClockOptions, type VirtualRuntime, virtualRuntime } from './virtual-runtime.ts';
 

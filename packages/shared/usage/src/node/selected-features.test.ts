@@ -2,7 +2,7 @@ import { appendFile } from 'node:fs/promises';
 import { parseUsageLine } from '@lic/core/internal';
 import type { Usage } from '@lic/protocol/api';
 import { dayMs } from '@lic/runtime/internal/durations';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';

@@ -1,5 +1,5 @@
 import type { FeatureUse } from '@lic/protocol/api';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import { msAt, Story } from '../testing/records.ts';

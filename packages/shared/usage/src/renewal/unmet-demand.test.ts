@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { summaryCsv } from '../csv/summary-csv.ts';
 import { CapacityReport } from '../queries/capacity-report.ts';

@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { cheapestCount, type Request } from './simulated-pool.ts';
 import { exponential, judge, logNormal, startMs, type Trial, uniform } from './simulated-year.ts';
 

@@ -1,6 +1,6 @@
 import type { Advice } from '@lic/protocol/api';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { cheapestCount, type Request, reportOn, serve } from './simulated-pool.ts';
 
 export const patterns = ['steady', 'growing', 'bursty', 'month-end'] as const;

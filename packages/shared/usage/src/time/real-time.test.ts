@@ -5,7 +5,7 @@ import { checkUsage } from '@lic/core';
 import { parseUsageLine } from '@lic/core/internal';
 import type { Usage } from '@lic/protocol/api';
 import { hourMs } from '@lic/runtime/internal/durations';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { linesOfPaths } from '../node/record-files.ts';

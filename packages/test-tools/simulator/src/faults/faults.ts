@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { ScheduledFault } from '../simulation/schedule.ts';
 import { clientFaults } from './client-faults.ts';

@@ -1,6 +1,6 @@
 import { LicError, type TransportFactory } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { MemoryNetwork, SeededRandom, VirtualWorld } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { certificateSha256, type Machine } from './machine.ts';
 
 /** `standBy` sends everybody to the first healthy process. `spread` is a mistake: it ignores the customer. */

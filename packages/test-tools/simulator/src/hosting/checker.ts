@@ -3,8 +3,8 @@ import { decodeCommand, personalKeysVersion, readUsageFileName } from '@lic/core
 import type { SharedStore } from '@lic/hosting';
 import { type CustomerChange, runningMs, sharedLimits } from '@lic/hosting/internal';
 import type { MemoryDatabase } from '@lic/hosting/internal/testing';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { VirtualWorld } from '@lic/testkit';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import { hadNoRoomToResume, resumeMsMax, type SetbackFacts, type SetbackKind } from './full-disk-exception.ts';
 import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';

@@ -1,4 +1,4 @@
-import { memoryLimits } from '@lic/testkit/internal';
+import { memoryLimits } from '@lic/replication/internal/in-memory';
 import { leaseMs } from './office.ts';
 
 /** The name under which the search counts this exception to the rule `seatsKept`. */

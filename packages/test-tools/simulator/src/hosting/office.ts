@@ -2,7 +2,7 @@ import { ed25519Scheme, signLicense } from '@lic/core';
 import { type Access, accessSecretOf, adminKeyOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import type { SendPull } from '@lic/hosting';
 import { LicError } from '@lic/interfaces';
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { SwitchChange } from './key-model.ts';
 
 export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };

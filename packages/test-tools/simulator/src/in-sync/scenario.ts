@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 
 /** One direction between two servers. */
 export interface Path {

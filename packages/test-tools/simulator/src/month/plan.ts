@@ -1,6 +1,6 @@
 import { dayMs } from '@lic/runtime/internal/durations';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import { hourMs, minuteMs } from './world/timeline.ts';
 
 /** What a seed decides before its month begins. */

@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { type ActionKind, type FaultKind, isAccountAction } from '../faults/fault-kinds.ts';
 import type { Plan } from '../simulation/plan.ts';
 import { generateSchedule, type Schedule } from '../simulation/schedule.ts';

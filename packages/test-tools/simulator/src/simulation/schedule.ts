@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { generateClockEpisodes } from './clock-episodes.ts';

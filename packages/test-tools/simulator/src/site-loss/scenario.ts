@@ -1,5 +1,5 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { generateFeatures, type LicenseChange, licenseChanges } from './licenses.ts';
 

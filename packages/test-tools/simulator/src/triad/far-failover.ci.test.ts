@@ -1,7 +1,7 @@
 import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { usualLeaderTimeoutMsOf } from '@lic/interfaces/internal';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

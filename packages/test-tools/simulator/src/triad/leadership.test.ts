@@ -1,6 +1,6 @@
 import type { DiskConsensusContext } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,7 +1,7 @@
 import type { Grant } from '@lic/client';
 import { joinLicenses, licenseHash, parseLicense } from '@lic/core';
 import { dayMs } from '@lic/runtime/internal/durations';
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
 import { Cluster } from '../cluster/cluster.ts';

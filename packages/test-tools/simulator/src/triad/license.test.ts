@@ -1,6 +1,6 @@
 import { connectTo } from '@lic/client';
 import { joinLicenses } from '@lic/core';
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, signFor, vendor } from '../cluster/cluster-license.ts';

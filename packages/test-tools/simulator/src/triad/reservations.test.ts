@@ -1,4 +1,4 @@
-import { virtualEpochMs } from '@lic/testkit/internal';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 

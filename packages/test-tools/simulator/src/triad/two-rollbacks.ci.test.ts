@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { finalStateOf } from './final-state.test.fixture.ts';
 import { lateMs, orders, play, type Story, storyOf, TwoRollbacks } from './two-rollbacks.test.fixture.ts';

@@ -1,6 +1,6 @@
 import { timingProfiles } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

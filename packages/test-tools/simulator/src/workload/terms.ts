@@ -1,6 +1,6 @@
 import { dayMs } from '@lic/runtime/internal/durations';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { supportedUntil } from './identities.ts';
 

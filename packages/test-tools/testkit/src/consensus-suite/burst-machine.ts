@@ -1,4 +1,4 @@
-import { hashBytes } from '../virtual/fnv.ts';
+import { hashBytes } from '@lic/runtime/internal/virtual';
 import { chunksOf, command, type Recorded, RecordingMachine } from './recording-machine.ts';
 
 /** The state behind a snapshot: the first `count` commands of a list that only grows. */

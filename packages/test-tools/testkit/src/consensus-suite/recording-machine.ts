@@ -1,6 +1,5 @@
 import type { StateMachine } from '@lic/interfaces';
-import { hashBytes } from '../virtual/fnv.ts';
-import { seededRandom } from '../virtual/random.ts';
+import { hashBytes, seededRandom } from '@lic/runtime/internal/virtual';
 
 /** Each value of a byte once. Storage that treats bytes as text changes some of them. */
 export const everyByte: Uint8Array = Uint8Array.from({ length: 256 }, (_, at) => at);

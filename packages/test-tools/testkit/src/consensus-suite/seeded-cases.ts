@@ -1,5 +1,5 @@
+import { type SeededRandom, seededRandom } from '@lic/runtime/internal/virtual';
 import { expect } from '../suite/expect.ts';
-import { type SeededRandom, seededRandom } from '../virtual/random.ts';
 import type { CaseContext } from './case-context.ts';
 import { History } from './history.ts';
 import { expectRecovered, expectStable } from './recovery.ts';

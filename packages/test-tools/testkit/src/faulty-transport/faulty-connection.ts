@@ -1,5 +1,5 @@
 import type { CloseReason, Connection, Frame, RemoteEnd, Runtime } from '@lic/interfaces';
-import { CloseEvent } from '../memory-transport/close-event.ts';
+import { CloseEvent } from '@lic/replication/internal/in-memory';
 import type { Direction, FaultState, FaultyLink } from './fault-controls.ts';
 
 /** A delayed or held item. */

@@ -1,5 +1,5 @@
+import { MemoryDisk } from '@lic/replication/internal/in-memory';
 import { describe, expect, it } from 'vitest';
-import { MemoryDisk } from '../memory-log-store/memory-disk.ts';
 import { memoryDiskSubject } from '../memory-log-store/testing/memory-disk-subject.ts';
 import { type CollectedCase, collectCases } from '../suite/collected-cases.ts';
 import { casesWithoutMutant, missedBy } from '../suite/mutants.ts';

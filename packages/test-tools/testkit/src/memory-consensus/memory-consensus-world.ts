@@ -6,9 +6,8 @@ import {
   sharedIncarnation,
   silentLogger,
 } from '@lic/interfaces';
+import { createVirtualWorld, type VirtualRuntime } from '@lic/runtime/internal/virtual';
 import type { ConsensusServer, ConsensusWorld } from '../consensus-suite/consensus-world.ts';
-import type { VirtualRuntime } from '../virtual/virtual-runtime.ts';
-import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { type LinkWrapper, serve } from './memory-consensus-service.ts';
 import { SharedLog } from './shared-log.ts';
 

@@ -1,7 +1,6 @@
 import type { LogStore } from '@lic/interfaces';
+import { type MemoryDisk, MemoryLogStore } from '@lic/replication/internal/in-memory';
 import type { AnswerDelay } from '../virtual/answer-delay.ts';
-import type { MemoryDisk } from './memory-disk.ts';
-import { MemoryLogStore } from './memory-log-store.ts';
 
 /** A log store in memory that answers late, and fails a test that ends while a write is pending. */
 export function delayedLogStore(disk: MemoryDisk, delay: AnswerDelay): LogStore {

@@ -1,9 +1,8 @@
+import { createMemoryLogStore, MemoryDisk } from '@lic/replication/internal/in-memory';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { testLogStore } from '../log-store-suite/log-store-suite.ts';
 import { entries, entry, outcome, shape } from '../log-store-suite/samples.ts';
-import { createVirtualWorld } from '../virtual/virtual-world.ts';
-import { MemoryDisk } from './memory-disk.ts';
-import { createMemoryLogStore } from './memory-log-store.ts';
 import { memoryDiskSubject } from './testing/memory-disk-subject.ts';
 
 for (const [name, lose] of [

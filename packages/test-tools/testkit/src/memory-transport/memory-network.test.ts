@@ -1,10 +1,13 @@
 import { type Connection, errorCode, type Listener, silentLogger, type Transport } from '@lic/interfaces';
+import {
+  createMemoryNetwork,
+  type MemoryNetwork,
+  type MemoryNetworkOptions,
+  type TransportLimits,
+} from '@lic/replication/internal/in-memory';
+import { createVirtualWorld, type VirtualRuntime, type VirtualWorld } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
 import { type Recorder, record } from '../transport-suite/recorder.ts';
-import type { TransportLimits } from '../transport-suite/transport-world.ts';
-import type { VirtualRuntime } from '../virtual/virtual-runtime.ts';
-import { createVirtualWorld, type VirtualWorld } from '../virtual/virtual-world.ts';
-import { createMemoryNetwork, type MemoryNetwork, type MemoryNetworkOptions } from './memory-network.ts';
 
 const limits = { pingAfterMs: 100, silenceMsMax: 300, lingerMsMax: 50, dialMsMax: 1_000 };
 

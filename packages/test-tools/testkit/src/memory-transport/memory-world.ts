@@ -1,7 +1,7 @@
 import { silentLogger, type TransportFactory } from '@lic/interfaces';
-import type { TransportLimits, TransportWorld } from '../transport-suite/transport-world.ts';
-import { createVirtualWorld } from '../virtual/virtual-world.ts';
-import { createMemoryNetwork } from './memory-network.ts';
+import { createMemoryNetwork, type TransportLimits } from '@lic/replication/internal/in-memory';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
+import type { TransportWorld } from '../transport-suite/transport-world.ts';
 
 /** The timeout of each wait, in virtual time. */
 const waitMsMax = 60_000;

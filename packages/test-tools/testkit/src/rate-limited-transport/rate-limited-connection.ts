@@ -1,6 +1,5 @@
 import { type CloseReason, type Connection, type Frame, LicError, type RemoteEnd, type Runtime } from '@lic/interfaces';
-import { CloseEvent } from '../memory-transport/close-event.ts';
-import type { TransportLimits } from '../transport-suite/transport-world.ts';
+import { CloseEvent, type TransportLimits } from '@lic/replication/internal/in-memory';
 
 /** The bounds of a {@link RateLimitedConnection}. */
 export interface RateLimits

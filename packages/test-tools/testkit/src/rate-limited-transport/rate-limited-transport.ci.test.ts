@@ -1,10 +1,10 @@
 import { type Connection, silentLogger, type TransportFactory } from '@lic/interfaces';
+import { createMemoryNetwork } from '@lic/replication/internal/in-memory';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
 import { describe, expect, it } from 'vitest';
-import { createMemoryNetwork } from '../memory-transport/memory-network.ts';
 import { memoryWorld } from '../memory-transport/memory-world.ts';
 import { record } from '../transport-suite/recorder.ts';
 import { testTransport } from '../transport-suite/transport-suite.ts';
-import { createVirtualWorld } from '../virtual/virtual-world.ts';
 import { rateLimitedTransport } from './rate-limited-transport.ts';
 
 testTransport(

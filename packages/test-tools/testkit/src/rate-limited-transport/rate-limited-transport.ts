@@ -1,5 +1,5 @@
 import type { Connection, TransportFactory } from '@lic/interfaces';
-import { memoryLimits } from '../memory-transport/memory-network.ts';
+import { memoryLimits } from '@lic/replication/internal/in-memory';
 import { RateLimitedConnection, type RateLimits } from './rate-limited-connection.ts';
 
 /** Options of {@link rateLimitedTransport}. Limits have the defaults of the memory transport. */

@@ -1,6 +1,6 @@
 import type { FileSystem, OpenFile, OpenMode, Runtime } from '@lic/interfaces';
-import type { CrashLoss, EndStall, InjectedFault } from '../memory-log-store/memory-disk.ts';
-import { type SeededRandom, seededRandom } from '../virtual/random.ts';
+import type { CrashLoss, EndStall, InjectedFault } from '@lic/replication/internal/in-memory';
+import { type SeededRandom, seededRandom } from '@lic/runtime/internal/virtual';
 import { type CallFault, type CallKind, type DiskCall, DiskFaults } from './disk-faults.ts';
 import { type SectorLoss, SimulatedFile } from './simulated-file.ts';
 

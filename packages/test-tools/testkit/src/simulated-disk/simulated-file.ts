@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../virtual/random.ts';
+import type { SeededRandom } from '@lic/runtime/internal/virtual';
 
 /** The unit in which a disk writes. */
 export const sectorBytes = 512;

@@ -1,6 +1,6 @@
 import type { Frame } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect } from '../suite/expect.ts';
-import { seededRandom } from '../virtual/random.ts';
 import { itIf } from './optional-cases.ts';
 import { type Acceptor, accept, expectFailedDial, letPass, refusal } from './pair.ts';
 import { record, show, someBytes } from './recorder.ts';

@@ -1,7 +1,8 @@
 import { type Connection, isLicError, type Listener, type Transport } from '@lic/interfaces';
+import type { TransportLimits } from '@lic/replication/internal/in-memory';
 import { expect } from '../suite/expect.ts';
 import { type Recorder, record } from './recorder.ts';
-import type { TransportLimits, TransportWorld } from './transport-world.ts';
+import type { TransportWorld } from './transport-world.ts';
 
 /** Both ends of one connection, with their transports. */
 export interface Pair {

@@ -6,8 +6,9 @@ import {
   type Transport,
   type TransportFactory,
 } from '@lic/interfaces';
+import type { TransportLimits } from '@lic/replication/internal/in-memory';
 import { socketFaults } from './socket-faults.ts';
-import type { TransportLimits, TransportWorld } from './transport-world.ts';
+import type { TransportWorld } from './transport-world.ts';
 
 /** Options of {@link realTransportWorld}. */
 export interface RealTransportWorldOptions {

@@ -1,5 +1,5 @@
 import type { CloseReason, Connection, Frame } from '@lic/interfaces';
-import { hashBytes, hashText } from '../virtual/fnv.ts';
+import { hashBytes, hashText } from '@lic/runtime/internal/virtual';
 
 /** Records the events of one connection, and lets a test wait for them. */
 export interface Recorder {

@@ -1,5 +1,5 @@
 import { errorMessage, type Frame } from '@lic/interfaces';
-import { type SeededRandom, seededRandom } from '../virtual/random.ts';
+import { type SeededRandom, seededRandom } from '@lic/runtime/internal/virtual';
 import { ModelledEnd } from './modelled-end.ts';
 import { accept, connect } from './pair.ts';
 import { someBytes } from './recorder.ts';

@@ -1,8 +1,8 @@
+import { MemoryDisk } from '@lic/replication/internal/in-memory';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
 import { expect, test } from 'vitest';
 import { delayedLogStore } from '../memory-log-store/delayed-log-store.ts';
-import { MemoryDisk } from '../memory-log-store/memory-disk.ts';
 import { AnswerDelay } from './answer-delay.ts';
-import { createVirtualWorld } from './virtual-world.ts';
 
 function delayedList(seed = 1) {
   const world = createVirtualWorld({ seed });

@@ -1,5 +1,4 @@
-import type { SeededRandom } from './random.ts';
-import { createVirtualWorld, type VirtualWorld } from './virtual-world.ts';
+import { createVirtualWorld, type SeededRandom, type VirtualWorld } from '@lic/runtime/internal/virtual';
 
 type AsyncMethod = (...args: never[]) => Promise<unknown>;
 type World = Pick<VirtualWorld, 'random' | 'settle'> & { schedule(delayMs: number, run: () => void): unknown };

@@ -1,7 +1,7 @@
 import type { LicenseFeature } from '@lic/core';
 import { errorMessage, type Runtime, silentLogger } from '@lic/interfaces';
+import { seededRandom, virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom, virtualEpochMs } from '@lic/testkit/internal';
 import { expect } from 'vitest';
 import { testReports } from '../reports/reports.test.fixture.ts';
 import { memoryStorage } from '../storage/memory-storage.ts';

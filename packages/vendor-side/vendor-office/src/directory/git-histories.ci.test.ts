@@ -1,6 +1,6 @@
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { commitAll, git, hasGit } from '@lic/support/git';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { seededRandom } from '@lic/testkit/internal';
 import { expect, it } from 'vitest';
 import { SampleOffice } from '../testing/sample-office.ts';
 import { OfficeDirectory } from './office-directory.ts';

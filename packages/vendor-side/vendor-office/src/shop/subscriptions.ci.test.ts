@@ -1,5 +1,5 @@
 import { mkdir, readFile } from 'node:fs/promises';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { dateOf, dayOf, lastDayOf } from '../input/calendar.ts';
 import { Activations } from '../sales/activations.ts';

@@ -1,4 +1,4 @@
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { expect, it } from 'vitest';
 import { Shop } from '../shop/shop.ts';
 import type { Role } from '../staff/roles.ts';

@@ -12,8 +12,8 @@ import {
 import { combineLicenses } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { seededRandom } from '@lic/testkit/internal';
 import { expect } from 'vitest';
 import { copyName, customerJournal, editionsJournal } from '../directory/layout.ts';
 import type { Order } from '../input/order.ts';

@@ -3,9 +3,9 @@
 import { endpointOf } from '@lic/core/internal';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import { dayMs } from '@lic/runtime/internal/durations';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { changedList } from '../../returning-list.ts';
 import { canLoad } from '../lineage.ts';
 import { planReplacement } from '../plan-replacement.ts';

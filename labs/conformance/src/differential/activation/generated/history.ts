@@ -1,6 +1,7 @@
 // Generates what happens to an activated laptop, its network and its vendor.
+
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
-import { seededRandom } from '@lic/testkit/internal';
 import { type Login, login } from '../../machine/login.ts';
 import type { Bus } from '../laptop.ts';
 import { encodedProxy, hosts, proxyAdvice, proxyUrl, type Route, type RouteState } from '../network.ts';

@@ -7,11 +7,11 @@ import {
   type Runtime,
   type Timer,
 } from '@lic/interfaces';
-import type { TransportLimits } from '../transport-suite/transport-world.ts';
-import type { VirtualRuntime } from '../virtual/virtual-runtime.ts';
+import type { VirtualRuntime } from '@lic/runtime/internal/virtual';
 import { CloseEvent } from './close-event.ts';
 import type { Item, Pipe, Sender } from './pipe.ts';
 import { watchSilence } from './silence-watch.ts';
+import type { TransportLimits } from './transport-limits.ts';
 
 /** The CPU time that a transport costs its process. */
 export interface TransportCosts {

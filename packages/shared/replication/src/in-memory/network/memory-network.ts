@@ -1,7 +1,5 @@
 import type { TransportFactory } from '@lic/interfaces';
-import type { TransportLimits } from '../transport-suite/transport-world.ts';
-import type { SeededRandom } from '../virtual/random.ts';
-import type { VirtualWorld } from '../virtual/virtual-world.ts';
+import type { SeededRandom, VirtualWorld } from '@lic/runtime/internal/virtual';
 import type { MemoryConnection, TransportCosts } from './memory-connection.ts';
 import {
   breakLink,
@@ -12,6 +10,7 @@ import {
 } from './memory-link.ts';
 import { memoryTransport } from './memory-transport.ts';
 import { type Item, Pipe, type PipeWorld } from './pipe.ts';
+import type { TransportLimits } from './transport-limits.ts';
 
 /** The range from which each item's random latency is picked. */
 export interface Latency {

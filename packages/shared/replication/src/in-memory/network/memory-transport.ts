@@ -8,7 +8,6 @@ import {
   type Transport,
   type TransportContext,
 } from '@lic/interfaces';
-import type { TransportLimits } from '../transport-suite/transport-world.ts';
 import { AcceptQueue } from './accept-queue.ts';
 import { deliver, MemoryConnection, type TransportCosts, workLeftMs } from './memory-connection.ts';
 import {
@@ -18,6 +17,7 @@ import {
   type MemoryProcess,
   type NetworkCore,
 } from './memory-link.ts';
+import type { TransportLimits } from './transport-limits.ts';
 
 export interface MemoryTransportOptions {
   readonly core: NetworkCore;

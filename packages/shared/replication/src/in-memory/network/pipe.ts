@@ -1,5 +1,5 @@
 import type { Frame, Timer } from '@lic/interfaces';
-import type { SeededRandom } from '../virtual/random.ts';
+import type { SeededRandom } from '@lic/runtime/internal/virtual';
 
 /** The owner of a send buffer. A frame occupies the buffer until the other side has read it. */
 export interface Sender {

@@ -1,7 +1,7 @@
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { silentLogger } from '@lic/interfaces';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import { createVirtualWorld, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import { tracingLogger } from '../../cluster/tracing-logger.ts';
 
 export const minuteMs = 60_000;

@@ -1,5 +1,5 @@
 import { errorCode, isLicError, type LogStore } from '@lic/interfaces';
-import type { MemoryDisk } from '../../memory-log-store/memory-disk.ts';
+import type { MemoryDisk } from '@lic/replication/internal/in-memory';
 import type { Mutant } from '../../suite/mutants.ts';
 import { collect } from '../samples.ts';
 

@@ -1,6 +1,5 @@
+import { type CrashLoss, createMemoryLogStore, type MemoryDisk } from '@lic/replication/internal/in-memory';
 import type { LogStoreSubject } from '../../log-store-suite/log-store-subject.ts';
-import type { CrashLoss, MemoryDisk } from '../memory-disk.ts';
-import { createMemoryLogStore } from '../memory-log-store.ts';
 
 /** Adapts a memory disk to the log store suite. `lose` selects what its crashes lose. */
 export function memoryDiskSubject(disk: MemoryDisk, lose: CrashLoss = 'all-unsynced'): Required<LogStoreSubject> {

@@ -1,5 +1,5 @@
 import type { Runtime } from '@lic/interfaces';
-import { createVirtualWorld } from '../../virtual/virtual-world.ts';
+import { createVirtualWorld } from '@lic/runtime/internal/virtual';
 import type { RuntimeWorld } from '../runtime-world.ts';
 
 /** The timeout of each wait, in virtual time. */

@@ -1,6 +1,7 @@
 import type { FileSystem } from '@lic/interfaces';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import { SimulatedDisk } from '@lic/testkit';
-import { AnswerDelay, delayFiles, seededRandom } from '@lic/testkit/internal';
+import { AnswerDelay, delayFiles } from '@lic/testkit/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { memoryFileSystem } from '../memory-file-system.ts';
 import { singleServerConsensus } from '../single-server-consensus.ts';

@@ -1,7 +1,7 @@
 import { LicError } from '@lic/interfaces';
+import { virtualEpochMs } from '@lic/runtime/internal/virtual';
 import type { SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
-import { virtualEpochMs } from '@lic/testkit/internal';
 import type { SharedStore } from '../shared/shared-store.ts';
 import { memoryStore, type PlantedFault, type Statement } from './memory-store.ts';
 import { MemoryTables } from './memory-tables.ts';

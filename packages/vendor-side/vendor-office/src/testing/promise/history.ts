@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { parseLicense } from '@lic/core';
 import { featureGraceEndMs } from '@lic/core/internal';
 import { errorCode } from '@lic/interfaces';
-import { seededRandom } from '@lic/testkit/internal';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { dateOf, dayAt, dayOf } from '../../input/calendar.ts';

@@ -1,8 +1,8 @@
 import { errorMessage } from '@lic/interfaces';
 import { dayMs } from '@lic/runtime/internal/durations';
+import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { SeededRandom } from '@lic/testkit';
 import type { AnswerDelay } from '@lic/testkit/internal';
-import { seededRandom } from '@lic/testkit/internal';
 import type { ClerkOutcome } from './clerk.ts';
 import { Customer } from './customer.ts';
 import { productNames } from './model/catalog.ts';
