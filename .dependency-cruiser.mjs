@@ -102,7 +102,7 @@ export default {
       comment: 'Users copy the examples, and `@lic/NAME/internal` may change in any version.',
       severity: 'error',
       from: { path: '^examples/', pathNot: testFile },
-      to: { path: '^packages/.+/src/internal([.]ts$|/)' },
+      to: { path: '^packages/.+/src/(internal([.]ts$|/)|(ledger|policy|in-memory)/index[.]ts$)' },
     },
     {
       name: 'contracts-import-nothing',
@@ -131,6 +131,25 @@ export default {
         path: '^packages/shared/runtime/',
         pathNot: '/src/internal/(collections|durations|input|text)[.]ts$',
       },
+    },
+    {
+      name: 'ledger-has-its-own-entry',
+      comment:
+        "The rest of core imports only the ledger's types and the constants of the protocol, or every client would load the ledger.",
+      severity: 'error',
+      from: { path: '^packages/core/src/', pathNot: [testFile, '^packages/core/src/ledger/'] },
+      to: {
+        path: '^packages/core/src/ledger/',
+        pathNot: '/contract/(admin-roles|end-reasons|limits)[.]ts$',
+        dependencyTypesNot: ['type-only'],
+      },
+    },
+    {
+      name: 'clients-load-the-ledger-on-demand',
+      comment: 'Only local licenses need the ledger and policies, and the client loads their code at its first use.',
+      severity: 'error',
+      from: { path: '^packages/(client|protocol)/src/', pathNot: [testFile, '^packages/client/src/standalone/'] },
+      to: { path: '^packages/core/src/(ledger|policy)/', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'browser-packages-without-node',

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { preset } from '../../tooling/bundling/tsup.ts';
 import { checkedSchemas } from '../../tooling/client-bundle/check-schemas.ts';
-import { fewChunks, narrowIndex, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
+import { fewChunks, smallSchemas } from '../../tooling/client-bundle/plugins.ts';
 
 const root = resolve('../..');
 
@@ -23,10 +23,10 @@ export default {
     },
     platform: 'neutral',
     noExternal: [
-      /^@lic\/((core|protocol)(\/internal)?|runtime\/internal\/(async|collections|durations|input|text))$/,
+      /^@lic\/((core|protocol)(\/internal(\/ledger)?)?|runtime\/internal\/(async|collections|durations|input|text))$/,
       /^zod/,
       /^#compile$/,
     ],
   }),
-  esbuildPlugins: [smallSchemas(root), narrowIndex(root), fewChunks, checkedSchemas(root)],
+  esbuildPlugins: [smallSchemas(root), fewChunks, checkedSchemas(root)],
 };

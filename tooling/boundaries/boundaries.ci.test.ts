@@ -75,6 +75,14 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/core/src/ticks.ts': ["import '@lic/runtime';", 'pure-packages'],
   'apps/command/src/rehearsal.ts': ["import '@lic/testkit';", 'testkit-is-for-tests'],
   'apps/command/src/rehearsal.test.ts': ["import '@lic/testkit';"],
+  'packages/core/src/ledger/index.ts': ['export {};'],
+  'packages/core/src/ledger/contract/limits.ts': ['export {};'],
+  'packages/core/src/bounds.ts': [
+    "import './ledger/contract/limits.ts'; import type { Ledger } from './ledger/index.ts';",
+  ],
+  'packages/core/src/internal.ts': ["export * from './ledger/index.ts';", 'ledger-has-its-own-entry'],
+  'packages/client/src/standalone/stored.ts': ["import '@lic/core/ledger/index';"],
+  'packages/client/src/eager.ts': ["import '@lic/core/ledger/index';", 'clients-load-the-ledger-on-demand'],
 };
 
 /** Makes each package of the sample importable by its name, with an entry point for each of its source files. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
-import { narrowIndex, smallSchemas } from './plugins.ts';
+import { smallSchemas } from './plugins.ts';
 
 /**
  * Lists the methods that only the whole zod has; in the bundle, `zod` is the small one. Without types, a call of a method
@@ -51,7 +51,7 @@ export async function checkSchemas(root: string, modules: readonly string[]): Pr
     write: false,
     metafile: true,
     logLevel: 'silent',
-    plugins: [smallSchemas(root), narrowIndex(root)],
+    plugins: [smallSchemas(root)],
   });
   const code = outputFiles[0]?.text ?? '';
   const refusal = (reason: string): Error =>

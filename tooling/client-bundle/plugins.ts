@@ -13,34 +13,6 @@ export const smallSchemas = (root: string): Plugin => ({
   },
 });
 
-const wordsOf = (text: string): readonly string[] => text.replaceAll(/\b(type \w+|as)\b/g, '').match(/\w+/g) ?? [];
-
-/**
- * Gives each importer of an entry of `@lic/core` only the statements of it that it needs. Through the whole index every
- * module reaches the ledger, and esbuild would put the ledger into the chunk that every product loads.
- */
-export const narrowIndex = (root: string): Plugin => ({
-  name: 'narrow index',
-  setup(build) {
-    for (const [entry, file] of Object.entries({ '@lic/core': 'index.ts', '@lic/core/internal': 'internal.ts' })) {
-      const index = join(root, 'packages/core/src', file);
-      const statements = [...readFileSync(index, 'utf8').matchAll(/^export \{([^}]*)\} from .*/gm)];
-      const importOfEntry = new RegExp(`\\{([^{}]*)\\} from '${entry}'`, 'g');
-      build.onResolve({ filter: new RegExp(`^${entry}$`) }, ({ importer }) => {
-        const imports = [...readFileSync(importer, 'utf8').matchAll(importOfEntry)];
-        const needed = imports.flatMap(([, names = '']) => wordsOf(names));
-        return { path: index, suffix: `?${needed.join()}`, sideEffects: false };
-      });
-      build.onLoad({ filter: new RegExp(`${file}$`) }, ({ path, suffix }) => {
-        if (path !== index) return undefined;
-        const needed = new Set(wordsOf(suffix));
-        const kept = statements.filter(([, names = '']) => wordsOf(names).some((name) => needed.has(name)));
-        return { contents: kept.map(([statement]) => statement).join('\n'), loader: 'ts' };
-      });
-    }
-  },
-});
-
 /**
  * Lets `@lic/client/internal`, and the modules that `@lic/client/node` loads on demand, import that whole entry. esbuild
  * writes a chunk for each set of entries that reaches a module, so each of them would otherwise split the code that

@@ -14,6 +14,6 @@ export async function doubtsAboutNames(command: CommandUnknownOpts): Promise<rea
     return of !== undefined && typeof name === 'string' ? { of, name } : [];
   });
   if (names.length === 0) return [];
-  const { doubtAbout } = await import('@lic/core/internal');
+  const { doubtAbout } = await import('@lic/core/internal/policy');
   return names.flatMap(({ of, name }) => doubtAbout(name, { of }) ?? []);
 }

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { connectTo, createClient } from '@lic/client';
 import { fileLogStore } from '@lic/consensus';
-import { createLedger, encodeCommand } from '@lic/core/internal';
+import { createLedger, encodeCommand } from '@lic/core/internal/ledger';
 import { lic } from '@lic/support/lic-process';
 import { inRepository, labProgram } from '@lic/support/repository';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';

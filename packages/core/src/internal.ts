@@ -1,4 +1,5 @@
 // Code that only lic's own packages use. It may change in any version.
+// Every client loads what it uses of this entry point, so the ledger and the policy's rules have their own.
 
 export {
   type BorrowTokenFields,
@@ -50,20 +51,6 @@ export {
   publicKeyOfAccessId,
   shortPersonalKeyOf,
 } from './hosting/personal-key.ts';
-export type { AssignmentPlanner, Presence, QueueViews } from './ledger/assignment/assignment-planner.ts';
-export { decodeCommand, encodeCommand } from './ledger/commands/command-codec.ts';
-export type {
-  ActCommand,
-  BorrowCommand,
-  CheckinCommand,
-  ConsumeCommand,
-  GoodbyeCommand,
-  MembersCommand,
-  SessionRequest,
-} from './ledger/commands/commands.ts';
-export { isActionFields } from './ledger/commands/field-checks.ts';
-export { fitsOneCommand, policyBytes, policyCommands } from './ledger/commands/policy-commands.ts';
-export { policyVersionProblem } from './ledger/commands/version-gates.ts';
 export {
   adminNamePattern,
   adminRoles,
@@ -71,57 +58,8 @@ export {
   mayActAs,
   type Permission,
 } from './ledger/contract/admin-roles.ts';
-export { denialCodes } from './ledger/contract/denial-codes.ts';
-export { storedExplanation, wordedDenial } from './ledger/contract/denial-wording.ts';
 export { endReasons } from './ledger/contract/end-reasons.ts';
-export { type HolderDetails, holderDetailsOf } from './ledger/contract/holder-details.ts';
-export {
-  acknowledgementsVersion,
-  actionFieldsVersion,
-  administratorsVersion,
-  bookingsVersion,
-  changedSettingsVersion,
-  directoryVersion,
-  foldedNamesVersion,
-  frozenWaitVersion,
-  holderFieldsVersion,
-  incidentsVersion,
-  inheritedDrainVersion,
-  lastingYieldVersion,
-  leaseExtensionVersion,
-  ledgerVersions,
-  movedSeatsVersion,
-  oldestReleaseFor,
-  personalKeysVersion,
-  policyPartsVersion,
-  recoverVersion,
-  roleRefusalsVersion,
-  serviceLimitsVersion,
-  signInsVersion,
-  termsVersion,
-  timeStepsVersion,
-  unreadGroupsVersion,
-} from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
-export { licenseKeyCredential } from './ledger/contract/personal-keys.ts';
-export type { Rejection } from './ledger/contract/replies.ts';
-export { blamesQueue, refusalError, wordedRefusal, wordedText } from './ledger/contract/stored-wording.ts';
-export type { ClockStep, TimeResetPreview, TimeStepsView } from './ledger/contract/time-views.ts';
-export type { DirectoryGroupView, RivalServer, SeatsAtEnd, SurplusView } from './ledger/contract/views.ts';
-export { createLedger } from './ledger/create-ledger.ts';
-export type { DirectoryViews, SettingsViews } from './ledger/ledger.ts';
-export type { DryRunViews, NamePreview } from './ledger/queries/dry-runs.ts';
-export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
-export { describeOpeningTimes, durationText } from './ledger/queries/opening-text.ts';
-export type { OpeningTimes, OpeningViews } from './ledger/queries/opening-times.ts';
-export type { PersonalKeySteps } from './ledger/queries/personal-key-views.ts';
-export type { PoolViews } from './ledger/queries/pool-views.ts';
-export { policyUnder } from './ledger/state/indexed-policy.ts';
-export { coveringSettings, holdOf } from './ledger/terms/lease-bounds.ts';
-export { versionNeededBy } from './ledger/terms/required-ledger-version.ts';
-export type { ResetRequest } from './ledger/terms/reset-plan.ts';
-export { supersededText } from './ledger/terms/superseded-licenses.ts';
-export { administratorThroughout } from './ledger/unapplied-administrators.ts';
 export { licenseEndMs } from './license/add-licenses.ts';
 export { cancellationMark, isCancellationMark } from './license/cancellation-mark.ts';
 export { decodeLicenseFile } from './license/decode-license-file.ts';
@@ -167,30 +105,12 @@ export {
   licenseFileText,
   verifyLoggedLicenses,
 } from './license/verify-license-set.ts';
-export { parseAddressRanges } from './policy/address-ranges.ts';
-export { withDefaultCase } from './policy/case-setting.ts';
-export { isMemberName } from './policy/check-document.ts';
 export { ignoresUserCase, policyLimits, ruleText } from './policy/document.ts';
-export { foldCase } from './policy/fold-case.ts';
-export { type GroupChange, groupChangesInSteps, groupFields, groupKinds } from './policy/group-changes.ts';
-export { hostWarnings } from './policy/host-warnings.ts';
-export { listedIssues } from './policy/issues.ts';
-export { type LostRule, lostRules } from './policy/lost-rules.ts';
-export { doubtAbout } from './policy/name-doubts.ts';
-export { NameTable } from './policy/name-table.ts';
-export { hasWildcard, isPatternSubject, patternCount } from './policy/patterns.ts';
-export { isPriceOf, priceOf } from './policy/prices.ts';
-export { reorderedReservations } from './policy/reservation-order.ts';
-export { StaleRules } from './policy/stale-rules.ts';
-export { withoutQualifiers } from './policy/user-domains.ts';
-export type { UserGroup } from './policy/user-groups.ts';
-export { UserNames } from './policy/user-names.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';
 export { withoutSchemaKey } from './schema/schema-key.ts';
 export { inWords, parseBySchema, schemaProblems } from './schema/schema-words.ts';
 export { defaultSettings, defaultTiming, timingProfiles } from './server-defaults.ts';
 export { allSteps } from './steps/all-steps.ts';
-export { parseActionFields } from './usage/action-fields.ts';
 export { chainRecord, chainStart, hashesOf } from './usage/chain.ts';
 export { beginsUsageFile, readUsageFileName, usageFileName } from './usage/files.ts';
 export { parseUsageLine } from './usage/line.ts';

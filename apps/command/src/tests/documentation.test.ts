@@ -4,7 +4,7 @@ import { parseServerConfig } from '@lic/common/src/config/server-config.ts';
 import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import { expectGenerated } from '@lic/common/src/testing/generated-part.ts';
 import type { DenialCodeEntry } from '@lic/core';
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import { type NoticeCodeEntry, noticeCodes } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { commandTable, commonOptions } from '../testing/command-reference.ts';

@@ -1,4 +1,4 @@
-import { parseAddressRanges } from '@lic/core/internal';
+import { parseAddressRanges } from '@lic/core/internal/policy';
 import { usageError } from '../system/usage-error.ts';
 
 /** Parses the IP addresses and ranges of a command's option. Throws `USAGE`. */

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { defaultSettings, ledgerLimits, parseAddressRanges, timingProfiles } from '@lic/core/internal';
+import { defaultSettings, ledgerLimits, timingProfiles } from '@lic/core/internal';
+import { parseAddressRanges } from '@lic/core/internal/policy';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { originExpected, originFrom } from '@lic/protocol/internal/api';
 import { looksUnexpanded } from '@lic/runtime/internal/files';
@@ -159,9 +160,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         }),
       consensus: consensusSchema(file)
         .default({ kind: 'raft' })
-        .describe(
-          "Where the log is stored: on the servers' own disks, or in [an etcd cluster](../run/etcd.md).",
-        ),
+        .describe("Where the log is stored: on the servers' own disks, or in [an etcd cluster](../run/etcd.md)."),
       tls: z
         .strictObject({
           cert: file.describe("This server's certificate, PEM."),
@@ -284,9 +283,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         ),
       site: siteConfigSchema(file, key)
         .optional()
-        .describe(
-          'The triads of [other vendors](../run/vendors.md) to show in `lic status --all` and in the console.',
-        ),
+        .describe('The triads of [other vendors](../run/vendors.md) to show in `lic status --all` and in the console.'),
       directory: directorySchema(file)
         .optional()
         .describe(

@@ -1,4 +1,4 @@
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { denialLines, withWaitHint } from './denial.ts';
 

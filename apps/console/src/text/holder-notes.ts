@@ -1,4 +1,4 @@
-import type { HolderDetails } from '@lic/core/internal';
+import type { HolderDetails } from '@lic/core/internal/ledger';
 
 /** What a request has said about its holder, besides the user. */
 export function holderNotes({ project, via, label }: HolderDetails): string[] {

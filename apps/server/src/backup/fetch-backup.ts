@@ -1,6 +1,7 @@
 import type { ServerConnection } from '@lic/client';
 import { unwrapped } from '@lic/common/src/remote/requests.ts';
-import { ledgerVersions, parseBySchema } from '@lic/core/internal';
+import { parseBySchema } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
 import { backupHeadSchema, verbResults } from '@lic/protocol/internal/api';
 import { headLine, ledgerLine } from './backup-file.ts';

@@ -1,7 +1,6 @@
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { checkUsage, type Ledger, type UsageBreak, type UsageVerdict } from '@lic/core';
-import type { OpeningViews } from '@lic/core/internal';
-import { createLedger } from '@lic/core/internal';
+import { createLedger, type OpeningViews } from '@lic/core/internal/ledger';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import { markOf } from '@lic/server-app/internal';
 import { type FileHead, invalidBackup, ledgerChunksIn, readBackupHead, usageRecordIn } from './backup-file.ts';

@@ -1,6 +1,6 @@
 import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import type { VerifiedLicenses } from '@lic/core';
-import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal/ledger';
 import { restoredLedgerVersion } from '@lic/server-app/internal';
 import type { Backup } from './read-backup.ts';
 

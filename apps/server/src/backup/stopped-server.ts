@@ -4,7 +4,7 @@ import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import { fileLogStore, nodeFileSystem } from '@lic/consensus';
 import type { LogReader } from '@lic/consensus-etcd/internal';
 import { type AddedLine, joinLicenses, type Ledger } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { UsageDirectory } from '@lic/server-app/internal';

@@ -6,7 +6,7 @@ import { nodeFileSystem } from '@lic/consensus';
 import { peekLog as peekLocalLog } from '@lic/consensus/internal';
 import type { LogReader } from '@lic/consensus-etcd/internal';
 import type { Ledger } from '@lic/core';
-import { createLedger, ledgerVersions } from '@lic/core/internal';
+import { createLedger, ledgerVersions } from '@lic/core/internal/ledger';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { decodeDirectoryRecord } from '@lic/server-app/internal';
 import { readEtcdLog } from '../backup/etcd-log.ts';

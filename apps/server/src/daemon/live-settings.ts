@@ -8,7 +8,7 @@ import type { ServerConfig } from '@lic/common/src/config/server-config.ts';
 import { loadOrMakeCertificate } from '@lic/common/src/keys/certificate.ts';
 import { plugIns } from '@lic/common/src/system/plug-ins.ts';
 import type { LedgerSettings } from '@lic/core';
-import { parseAddressRanges } from '@lic/core/internal';
+import { parseAddressRanges } from '@lic/core/internal/policy';
 import type { TransportFactory } from '@lic/interfaces';
 import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-app';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';

@@ -7,7 +7,8 @@ import {
   type LedgerReply,
   sha256Hex,
 } from '@lic/core';
-import { createLedger, encodeBase64url, encodeCommand, usageSignedBytes } from '@lic/core/internal';
+import { encodeBase64url, usageSignedBytes } from '@lic/core/internal';
+import { createLedger, encodeCommand } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { type HeapItem, IndexedHeap } from '@lic/runtime/internal/collections';
 import type { Job } from './demands.ts';

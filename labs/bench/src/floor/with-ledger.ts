@@ -8,7 +8,7 @@
  */
 import type { Socket } from 'node:net';
 import type { LedgerResult } from '@lic/core';
-import { createLedger, encodeCommand } from '@lic/core/internal';
+import { createLedger, encodeCommand } from '@lic/core/internal/ledger';
 import { openingCommand } from '../ledger/filled-ledger.ts';
 import { AppendFile } from './append-file.ts';
 import { framed, wholeFrames } from './frames.ts';

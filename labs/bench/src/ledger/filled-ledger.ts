@@ -1,5 +1,5 @@
 import type { Ledger, LedgerCommand, LedgerResult, PolicyDocument } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { runtime } from '@lic/runtime';
 import { prepareInSlices } from '@lic/server-app/internal';
 import { addressOf, featureNames, fullFeature, hostOf, sessionId, userOf } from './names.ts';

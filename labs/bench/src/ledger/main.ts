@@ -4,7 +4,7 @@
  */
 import { setImmediate } from 'node:timers/promises';
 import type { Ledger } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { runtime } from '@lic/runtime';
 import { PolicyReviewer } from '@lic/server-app/internal';

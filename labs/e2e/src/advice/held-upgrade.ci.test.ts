@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { compare, InProcessTriad } from '@lic/command/src/testing/in-process-triad.ts';
 import { lic } from '@lic/command/src/testing/lic.ts';
-import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal/ledger';
 import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
 import { LicProcess } from '@lic/support/lic-process';
 import { until } from '@lic/support/waiting';

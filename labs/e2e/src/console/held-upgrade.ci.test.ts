@@ -1,4 +1,4 @@
-import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal/ledger';
 import { needsChromium } from '@lic/support/chromium';
 import { expect, it } from 'vitest';
 import { Site } from './site.ts';

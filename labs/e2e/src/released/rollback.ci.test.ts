@@ -1,7 +1,7 @@
 // The procedure of docs/run/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal';
+import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal/ledger';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { previousRelease, releases } from '@lic/support/releases';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';

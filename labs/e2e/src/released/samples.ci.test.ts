@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { lic } from '@lic/command/src/testing/lic.ts';
 import { checkUsage } from '@lic/core';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { prepareTriadDirectory } from '@lic/setup/src/triad/triad-directory.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { LicProcess } from '@lic/support/lic-process';

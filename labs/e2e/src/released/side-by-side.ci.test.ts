@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';
 import { type Scheme, TriadUnderTest } from '@lic/support/triad-under-test';

@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Client } from '@lic/client';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';

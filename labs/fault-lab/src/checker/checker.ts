@@ -1,5 +1,5 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import { createLedger, decodeCommand } from '@lic/core/internal';
+import { createLedger, decodeCommand } from '@lic/core/internal/ledger';
 import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import type { HistoryRecord } from '@lic/simulator';

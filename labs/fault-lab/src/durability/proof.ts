@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import type { LogEntry } from '@lic/interfaces';
 import { type Acknowledgement, acknowledgements } from './acknowledgements.ts';
 import { type SyncedLog, syncedLogs } from './synced-log.ts';

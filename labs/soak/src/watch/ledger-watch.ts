@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { entryBytesIn, filesBelow } from '@lic/bench/scale/disk-usage';
 import { inspectSnapshot } from '@lic/consensus/internal';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 
 /** The ledger's size in the newest snapshot. */
 export interface LedgerFacts {

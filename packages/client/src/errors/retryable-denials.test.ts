@@ -1,5 +1,5 @@
 import type { DenialCodeEntry } from '@lic/core';
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { retryableDenials } from './retryable-denials.ts';
 

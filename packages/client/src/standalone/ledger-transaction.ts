@@ -8,8 +8,15 @@ import {
   type SeatsTaken,
   sha256Hex,
 } from '@lic/core';
-import type { CheckinCommand, ConsumeCommand, GoodbyeCommand, SessionRequest } from '@lic/core/internal';
-import { encodeBase64url, encodeCommand, refusalError } from '@lic/core/internal';
+import { encodeBase64url } from '@lic/core/internal';
+import {
+  type CheckinCommand,
+  type ConsumeCommand,
+  encodeCommand,
+  type GoodbyeCommand,
+  refusalError,
+  type SessionRequest,
+} from '@lic/core/internal/ledger';
 import type { Runtime } from '@lic/interfaces';
 import type { Identity } from '../options/options.ts';
 import type { Holder, LedgerRecord, Machine, StoredSession } from './license-store.ts';

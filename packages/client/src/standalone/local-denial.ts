@@ -1,5 +1,5 @@
 import type { Denial, DenialCode, License } from '@lic/core';
-import { blamesQueue, denialCodes } from '@lic/core/internal';
+import { blamesQueue, denialCodes } from '@lic/core/internal/ledger';
 import { dayText } from '../stores/recorded-time.ts';
 import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';

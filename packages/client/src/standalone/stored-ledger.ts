@@ -1,12 +1,6 @@
 import { type GrantView, type LedgerReply, type License, licenseHash, parseLicense } from '@lic/core';
-import {
-  borrowTimeMs,
-  createLedger,
-  decodeBase64url,
-  encodeBase64url,
-  unpackFeatures,
-  withFirstUse,
-} from '@lic/core/internal';
+import { borrowTimeMs, decodeBase64url, encodeBase64url, unpackFeatures, withFirstUse } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import type { Logger } from '@lic/interfaces';
 import { leaseMsDefault } from '../logic/timing.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Ledger, LedgerEvent, LedgerReply } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import type { Timer } from '@lic/interfaces';
 import type { ClientMessage, ErrorCode, ServerState, WelcomeMessage } from '@lic/protocol';
 import { type ControlHint, protocolVersions, type ServerMessage } from '@lic/protocol/internal';

@@ -1,4 +1,4 @@
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import { isLicError, type Logger } from '@lic/interfaces';
 import type { Failure } from './answers.ts';
 

@@ -1,7 +1,7 @@
 // What a hosted server does with the key of a connection (guarantee Q4 Personal keys). The ledger decides what it gets.
 
 import type { Denial, DenialCodeEntry, Ledger, PersonalKeyView } from '@lic/core';
-import { denialCodes, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal';
+import { denialCodes, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal/ledger';
 import type { Runtime } from '@lic/interfaces';
 import type { SessionMessage } from '@lic/protocol/internal';
 import type { Request } from '../edge/clients/admission.ts';

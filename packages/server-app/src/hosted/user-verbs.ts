@@ -1,5 +1,5 @@
 import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
-import { holderFieldsVersion, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal';
+import { holderFieldsVersion, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { plural } from '@lic/runtime/internal/text';

@@ -1,4 +1,4 @@
-import { timeStepsVersion, wordedRefusal } from '@lic/core/internal';
+import { timeStepsVersion, wordedRefusal } from '@lic/core/internal/ledger';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import { clockRules } from '../cluster/clock/license-time.ts';

@@ -1,4 +1,5 @@
-import { holderFieldsVersion, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { holderFieldsVersion } from '@lic/core/internal/ledger';
 import { protocolLimits } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { checkout, consume } from './testing/seat-requests.ts';

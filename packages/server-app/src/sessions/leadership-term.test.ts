@@ -1,5 +1,6 @@
 import type { Denial } from '@lic/core';
-import { defaultSettings, recoverVersion } from '@lic/core/internal';
+import { defaultSettings } from '@lic/core/internal';
+import { recoverVersion } from '@lic/core/internal/ledger';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';

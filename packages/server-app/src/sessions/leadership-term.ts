@@ -1,5 +1,5 @@
 import { type Denial, parseLicense, type VerifiedLicenses } from '@lic/core';
-import { lastingYieldVersion, recoverVersion, refusalError, versionNeededBy } from '@lic/core/internal';
+import { lastingYieldVersion, recoverVersion, refusalError, versionNeededBy } from '@lic/core/internal/ledger';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { licensesOf } from '../cluster/license/licenses-of.ts';

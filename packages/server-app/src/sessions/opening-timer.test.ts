@@ -1,4 +1,4 @@
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { type Runtime, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';

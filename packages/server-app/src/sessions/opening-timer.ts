@@ -1,5 +1,5 @@
 import type { Denial, LedgerSettings } from '@lic/core';
-import { changedSettingsVersion, describeOpeningTimes, refusalError } from '@lic/core/internal';
+import { changedSettingsVersion, describeOpeningTimes, refusalError } from '@lic/core/internal/ledger';
 import type { Timer } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';

@@ -1,5 +1,5 @@
 // Guarantees M1 Forming and M5 Recovery: nothing is granted while a grant from before may be in use.
-import { frozenWaitVersion, ledgerVersions } from '@lic/core/internal';
+import { frozenWaitVersion, ledgerVersions } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { holdMs, TestTriad, type TriadOptions } from './testing/test-triad.ts';
 

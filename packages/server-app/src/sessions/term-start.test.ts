@@ -1,4 +1,5 @@
-import { createLedger, defaultSettings, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core/internal';
+import { defaultSettings } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core/internal/ledger';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';

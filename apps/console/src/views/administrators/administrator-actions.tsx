@@ -1,4 +1,5 @@
-import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url, foldCase } from '@lic/core/internal';
+import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import { errorMessage, LicError } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';

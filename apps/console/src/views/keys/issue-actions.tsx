@@ -1,4 +1,4 @@
-import { doubtAbout } from '@lic/core/internal';
+import { doubtAbout } from '@lic/core/internal/policy';
 import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/internal/users';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { isOutcomeUnknown } from '../../api/admin-results.ts';

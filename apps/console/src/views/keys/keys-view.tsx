@@ -1,4 +1,4 @@
-import { foldCase } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import { allUserKeys } from '@lic/http-api/internal/users';
 import { useMemo } from 'preact/hooks';
 import { hasRole } from '../../page/connection.ts';

@@ -9,7 +9,8 @@ import { resolveAccess, resolveServers } from '@lic/common/src/remote/server-lis
 import { userName } from '@lic/common/src/system/own-user.ts';
 import { usageErrorCodes } from '@lic/common/src/system/usage-error.ts';
 import type { DenialCode, DenialCodeEntry } from '@lic/core';
-import { denialCodes, parseBySchema } from '@lic/core/internal';
+import { parseBySchema } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import { isLicError } from '@lic/interfaces';
 import type { WireDenial } from '@lic/protocol';
 import { denialSchema } from '@lic/protocol/internal';

@@ -1,4 +1,4 @@
-import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal';
+import { describeOpeningTimes, type OpeningTimes } from '@lic/core/internal/ledger';
 import { type StatusReport, troubleCodeOf } from '@lic/protocol';
 import type { NextStep } from '@lic/protocol/internal';
 import type { VerbResult } from '@lic/protocol/internal/api';

@@ -1,6 +1,6 @@
 import { plain, print, style } from '@lic/common/src/output/print.ts';
 import { momentText } from '@lic/common/src/output/readable.ts';
-import { wordedText } from '@lic/core/internal';
+import { wordedText } from '@lic/core/internal/ledger';
 import { pluralForm } from '@lic/runtime/internal/text';
 import type { Incidents } from '@lic/usage';
 

@@ -1,6 +1,6 @@
 import { expectGenerated } from '@lic/common/src/testing/generated-part.ts';
 import type { PoolView } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { writeFamilies } from '@lic/metrics';
 import { runtime } from '@lic/runtime';
 import type { ServerReadings } from '@lic/server-app';

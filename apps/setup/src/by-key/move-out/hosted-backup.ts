@@ -7,7 +7,7 @@ import { plain, print } from '@lic/common/src/output/print.ts';
 import { prepareDirectory } from '@lic/common/src/system/services/standard-place.ts';
 import { nodeFileSystem } from '@lic/consensus';
 import { sha256Hex } from '@lic/core';
-import { describeOpeningTimes } from '@lic/core/internal';
+import { describeOpeningTimes } from '@lic/core/internal/ledger';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { invalidBackup } from '@lic/server/src/backup/backup-file.ts';

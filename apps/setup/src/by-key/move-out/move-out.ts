@@ -1,7 +1,8 @@
 import { plain, print } from '@lic/common/src/output/print.ts';
 import { asOwner } from '@lic/common/src/system/as-owner.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
-import { adminKeyOf, ledgerVersions } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { callOffBody, moveBody } from '@lic/vendor/internal';

@@ -1,5 +1,5 @@
 import { createClient } from '@lic/client';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { freeBasePort } from '@lic/support/free-ports';
 import { HostingProcess } from '@lic/support/hosting-cluster';
 import { HostingVendor } from '@lic/support/hosting-vendor';

@@ -1,5 +1,5 @@
 import { createClient } from '@lic/client';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { HostingCluster, type HostingProcess, whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { previousRelease } from '@lic/support/releases';
 import { runLic } from '@lic/support/run-lic';

@@ -54,6 +54,16 @@ export function isActionFields(fields: unknown): fields is ActionFields {
   );
 }
 
+/** Parses the `text` of an `act` record. Undefined if there is none, or if it was damaged. */
+export function parseActionFields(text: string | undefined): ActionFields | undefined {
+  try {
+    const fields: unknown = JSON.parse(text ?? 'null');
+    return isActionFields(fields) ? fields : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /**
  * Accepts a string without lone surrogates. A lone surrogate has no UTF-8 encoding, so a state that holds one could not
  * be restored from a snapshot.

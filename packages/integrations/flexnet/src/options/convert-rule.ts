@@ -1,4 +1,5 @@
-import { isPatternSubject, policyLimits } from '@lic/core/internal';
+import { policyLimits } from '@lic/core/internal';
+import { isPatternSubject } from '@lic/core/internal/policy';
 import type { Conversion } from './conversion.ts';
 import type { DraftKind } from './policy-draft.ts';
 import { type Shares, shareOut } from './reservations.ts';

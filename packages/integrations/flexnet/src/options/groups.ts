@@ -1,4 +1,5 @@
-import { doubtAbout, policyLimits } from '@lic/core/internal';
+import { policyLimits } from '@lic/core/internal';
+import { doubtAbout } from '@lic/core/internal/policy';
 import type { ImportNote } from '../conversion/note.ts';
 import { readAddresses } from './addresses.ts';
 import { type GroupKind, groupKeywords } from './keywords.ts';

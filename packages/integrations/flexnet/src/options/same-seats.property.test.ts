@@ -1,5 +1,5 @@
 import type { LedgerCommand, Terms } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { checkPolicy, parsePolicy } from '@lic/core/internal/policy-text';
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';

@@ -1,5 +1,5 @@
 import type { PolicyRule } from '@lic/core';
-import { doubtAbout } from '@lic/core/internal';
+import { doubtAbout } from '@lic/core/internal/policy';
 import { type Addresses, coveringRange, readAddresses } from './addresses.ts';
 import { type Group, type Groups, isNameable } from './groups.ts';
 

@@ -1,4 +1,4 @@
-import { foldCase, hasWildcard, isPatternSubject } from '@lic/core/internal';
+import { foldCase, hasWildcard, isPatternSubject } from '@lic/core/internal/policy';
 import type { Groups } from './groups.ts';
 import type { DraftKind, DraftRule } from './policy-draft.ts';
 

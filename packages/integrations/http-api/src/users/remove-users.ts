@@ -1,4 +1,4 @@
-import { foldCase } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import { LicError } from '@lic/interfaces';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { type AskUsers, allUserKeys, batchesOf } from './user-requests.ts';

@@ -1,4 +1,4 @@
-import { doubtAbout } from '@lic/core/internal';
+import { doubtAbout } from '@lic/core/internal/policy';
 import { protocolLimits } from '@lic/protocol/internal';
 import type { DecodedText } from '@lic/text/internal';
 import { chooseRows, type MarkedColumn, type RowChoice } from '../spreadsheet/choose-rows.ts';

@@ -1,5 +1,5 @@
 import type { Administrator, LedgerCommand } from '@lic/core';
-import { administratorThroughout, decodeCommand } from '@lic/core/internal';
+import { administratorThroughout, decodeCommand } from '@lic/core/internal/ledger';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { actionFieldsVersion, isActionFields } from '@lic/core/internal';
+import { actionFieldsVersion, isActionFields } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
 import { actionText } from '@lic/protocol/internal/api';
 import { adminActionOf, createMask } from '@lic/usage';

@@ -1,6 +1,6 @@
 import type { ActionValue } from '@lic/core';
-import type { ActCommand } from '@lic/core/internal';
-import { actionFieldsVersion, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { type ActCommand, actionFieldsVersion } from '@lic/core/internal/ledger';
 
 /** Fields that have records of their own, or say nothing to people. */
 const leftOut = ['verb', 'license', 'text', 'key', 'forMs', 'ledgerVersionMax', 'changeId', 'ifRevision'];

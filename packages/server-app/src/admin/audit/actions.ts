@@ -1,6 +1,6 @@
 import type { Administrator, Ledger } from '@lic/core';
-import type { ActCommand } from '@lic/core/internal';
-import { administratorsVersion, parseUsageLine, refusalError } from '@lic/core/internal';
+import { parseUsageLine } from '@lic/core/internal';
+import { type ActCommand, administratorsVersion, refusalError } from '@lic/core/internal/ledger';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { maySend, roleFor } from '@lic/protocol/internal';

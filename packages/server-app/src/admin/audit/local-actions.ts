@@ -1,5 +1,6 @@
 import type { ActionFields, Administrator } from '@lic/core';
-import { adminRoles, isActionFields, parseBySchema, roleRefusalsVersion } from '@lic/core/internal';
+import { adminRoles, parseBySchema } from '@lic/core/internal';
+import { isActionFields, roleRefusalsVersion } from '@lic/core/internal/ledger';
 import { errorCode, isLicError, type Timer } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import type { RecoveryRequest } from '@lic/protocol/internal';

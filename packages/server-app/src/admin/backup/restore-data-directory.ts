@@ -1,5 +1,5 @@
 import type { AddedLine, Ledger, LedgerCommand, VerifiedLicenses } from '@lic/core';
-import { encodeCommand, frozenWaitVersion, type OpeningViews, refusalError } from '@lic/core/internal';
+import { encodeCommand, frozenWaitVersion, type OpeningViews, refusalError } from '@lic/core/internal/ledger';
 import { type ConsensusStatus, LicError, type LogStore, type PeerId, type Runtime } from '@lic/interfaces';
 import { encodeDirectoryRecord, generateId } from '../../cluster/forming/directory-record.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';

@@ -1,5 +1,5 @@
 import { verifyLicenses } from '@lic/core';
-import { createLedger, timeStepsVersion } from '@lic/core/internal';
+import { createLedger, timeStepsVersion } from '@lic/core/internal/ledger';
 import { dayMs } from '@lic/runtime/internal/durations';
 import { SimulatedDisk } from '@lic/testkit';
 import { expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { timeStepsVersion } from '@lic/core/internal';
+import { timeStepsVersion } from '@lic/core/internal/ledger';
 import { type ConfiguredMember, sharedIncarnation } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { encodeSharedRecord } from '../../cluster/forming/shared-record.ts';

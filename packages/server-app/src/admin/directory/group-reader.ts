@@ -1,4 +1,4 @@
-import { directoryVersion, refusalError, unreadGroupsVersion } from '@lic/core/internal';
+import { directoryVersion, refusalError, unreadGroupsVersion } from '@lic/core/internal/ledger';
 import { type GroupReading, LicError, type Runtime } from '@lic/interfaces';
 import { inSlices, limits } from '@lic/overload';
 import { SerialQueue } from '@lic/runtime/internal/async';

@@ -1,5 +1,6 @@
-import type { DirectoryGroupView, MembersCommand } from '@lic/core/internal';
-import { foldCase, isMemberName, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import type { DirectoryGroupView, MembersCommand } from '@lic/core/internal/ledger';
+import { foldCase, isMemberName } from '@lic/core/internal/policy';
 import type { DirectoryMember, GroupReading, UnreadableEntries } from '@lic/interfaces';
 import type { Unstamped } from '../../cluster/replica/propose.ts';
 

@@ -1,4 +1,4 @@
-import type { GroupChange } from '@lic/core/internal';
+import type { GroupChange } from '@lic/core/internal/policy';
 import { fairShare } from '../paging/fair-share.ts';
 
 /** The names that a preview lists of those who join or leave, in all groups together. */

@@ -1,5 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
-import { type LostRule, lostRules, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import { type LostRule, lostRules } from '@lic/core/internal/policy';
 import { inSlices } from '@lic/overload';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { plural } from '@lic/runtime/internal/text';

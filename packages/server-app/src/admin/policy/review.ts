@@ -1,12 +1,7 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
-import {
-  fitsOneCommand,
-  ledgerLimits,
-  listedIssues,
-  policyBytes,
-  policyPartsVersion,
-  policyUnder,
-} from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { fitsOneCommand, policyBytes, policyPartsVersion, policyUnder } from '@lic/core/internal/ledger';
+import { listedIssues } from '@lic/core/internal/policy';
 import {
   checkPolicy,
   isPolicyInvalid,

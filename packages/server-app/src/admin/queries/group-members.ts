@@ -1,5 +1,5 @@
 import type { Ledger, PolicyDocument } from '@lic/core';
-import { foldCase, NameTable, UserNames } from '@lic/core/internal';
+import { foldCase, NameTable, UserNames } from '@lic/core/internal/policy';
 import type { DirectoryMember } from '@lic/interfaces';
 import { rowsPerStep } from '../paging/search.ts';
 

@@ -1,5 +1,7 @@
 import type { Ledger, PolicyDocument, PolicyRule } from '@lic/core';
-import { type DirectoryViews, groupFields, groupKinds, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import type { DirectoryViews } from '@lic/core/internal/ledger';
+import { groupFields, groupKinds } from '@lic/core/internal/policy';
 import type { Query } from '@lic/protocol';
 import type { GroupPage } from '@lic/protocol/internal/api';
 import { fairShare } from '../paging/fair-share.ts';

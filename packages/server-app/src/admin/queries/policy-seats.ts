@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import type { PoolViews } from '@lic/core/internal';
+import type { PoolViews } from '@lic/core/internal/ledger';
 import type { Query } from '@lic/protocol';
 import type { VerbResult } from '@lic/protocol/internal/api';
 import { mapInSteps } from '../paging/search.ts';

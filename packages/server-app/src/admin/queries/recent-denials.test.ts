@@ -1,5 +1,5 @@
 import type { LedgerEvent, LedgerReply } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { RecentDenials, recentDenialsMax } from './recent-denials.ts';
 

@@ -1,5 +1,5 @@
 import type { Denial, DeniedRequest, Ledger, LedgerResult } from '@lic/core';
-import { denialCodes, holderDetailsOf, wordedDenial } from '@lic/core/internal';
+import { denialCodes, holderDetailsOf, wordedDenial } from '@lic/core/internal/ledger';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/internal/api';
 import { mapInSteps, search } from '../paging/search.ts';

@@ -1,5 +1,6 @@
 import type { LedgerResult, PriceList } from '@lic/core';
-import { foldCase, parseUsageLine } from '@lic/core/internal';
+import { parseUsageLine } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { inSlices } from '@lic/overload';
 import type { Query } from '@lic/protocol';

@@ -1,5 +1,5 @@
 import type { GrantView, Ledger, QueueView } from '@lic/core';
-import { holderDetailsOf, type QueueViews } from '@lic/core/internal';
+import { holderDetailsOf, type QueueViews } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import type { Query } from '@lic/protocol';
 import type { QueuePage } from '@lic/protocol/api';

@@ -1,5 +1,7 @@
 import type { Ledger, NamedSeatView } from '@lic/core';
-import { type DirectoryViews, foldCase, hasPermission, hasWildcard } from '@lic/core/internal';
+import { hasPermission } from '@lic/core/internal';
+import type { DirectoryViews } from '@lic/core/internal/ledger';
+import { foldCase, hasWildcard } from '@lic/core/internal/policy';
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/internal/api';
 import { activeMembers } from '../directory/group-update.ts';

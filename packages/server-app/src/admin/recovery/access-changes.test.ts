@@ -1,4 +1,5 @@
-import { ledgerLimits, parseUsageLine, policyCommands } from '@lic/core/internal';
+import { ledgerLimits, parseUsageLine } from '@lic/core/internal';
+import { policyCommands } from '@lic/core/internal/ledger';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { runtime } from '@lic/runtime';

@@ -1,7 +1,8 @@
 // The changes of administrators and of the policy, and the ends of personal keys, in the lost part of a log. A recovery
 // repeats them, so that nobody regains access (guarantee M5 Recovery).
 import type { Ledger, LedgerCommand, UsageLine } from '@lic/core';
-import { adminKeyOf, decodeCommand, encodeCommand, parseActionFields, policyCommands } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
+import { decodeCommand, encodeCommand, parseActionFields, policyCommands } from '@lic/core/internal/ledger';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import type { LogEntry, Runtime } from '@lic/interfaces';
 import { generateId } from '../../cluster/forming/directory-record.ts';

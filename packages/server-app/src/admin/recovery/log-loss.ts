@@ -1,5 +1,5 @@
 import { type Ledger, parseLicense } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { errorMessage, type LogStore, type Runtime, type StoreContents } from '@lic/interfaces';
 import { isTransient } from '@lic/runtime/internal/system-errors';
 import type { UsageOptions } from '../../options/server-options.ts';

@@ -1,5 +1,6 @@
 import { parseLicense } from '@lic/core';
-import { createLedger, timingProfiles } from '@lic/core/internal';
+import { timingProfiles } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { RivalSightings } from '../../cluster/peers/rival-sightings.ts';

@@ -1,4 +1,4 @@
-import { oldestReleaseFor } from '@lic/core/internal';
+import { oldestReleaseFor } from '@lic/core/internal/ledger';
 import type { UpgradeHoldParts } from '../../cluster/members/upgrade-hold.ts';
 import type { RejoinTarget } from './rejoin-target.ts';
 

@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
-import { adminRoles, refusalError } from '@lic/core/internal';
+import { adminRoles } from '@lic/core/internal';
+import { refusalError } from '@lic/core/internal/ledger';
 import { errorCode, errorMessage, isLicError, LicError, type PeerId, type VerifiedToken } from '@lic/interfaces';
 import type { SignInRequest } from '@lic/protocol/internal';
 import { sleep } from '@lic/runtime/internal/async';

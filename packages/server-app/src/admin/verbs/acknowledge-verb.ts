@@ -1,4 +1,4 @@
-import { acknowledgementsVersion } from '@lic/core/internal';
+import { acknowledgementsVersion } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import type { Notice } from '@lic/protocol';
 import { mayBeAcknowledged, noticeText } from '@lic/protocol/internal';

@@ -1,4 +1,4 @@
-import { refusalError } from '@lic/core/internal';
+import { refusalError } from '@lic/core/internal/ledger';
 import { LicError, type PeerId } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { controlRequestSchema, policyTimeMs } from '@lic/protocol/internal';

@@ -1,4 +1,4 @@
-import { signInsVersion } from '@lic/core/internal';
+import { signInsVersion } from '@lic/core/internal/ledger';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import { expect, it, vi } from 'vitest';
 import { adminAdd, adminSignOut, signOut } from './administrator-verbs.ts';

@@ -1,5 +1,6 @@
 import type { Ledger } from '@lic/core';
-import { type DryRunViews, foldCase, refusalError, signInsVersion } from '@lic/core/internal';
+import { type DryRunViews, refusalError, signInsVersion } from '@lic/core/internal/ledger';
+import { foldCase } from '@lic/core/internal/policy';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/runtime/internal/text';
 import { roleTimeMs } from '../access/roles-in-force.ts';

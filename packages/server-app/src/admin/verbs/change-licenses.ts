@@ -1,7 +1,7 @@
 // The one path on which the licenses in force change (guarantee M2 Active license).
 
 import type { SupersededLicense } from '@lic/core';
-import { movedSeatsVersion, refusalError } from '@lic/core/internal';
+import { movedSeatsVersion, refusalError } from '@lic/core/internal/ledger';
 import { consensusErrors, errorMessage, isLicError, LicError, type PeerId } from '@lic/interfaces';
 import * as z from 'zod';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';

@@ -1,4 +1,4 @@
-import type { DirectoryViews } from '@lic/core/internal';
+import type { DirectoryViews } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { plural } from '@lic/runtime/internal/text';
 import { inQuerySlices } from '../../options/query-slices.ts';

@@ -1,5 +1,5 @@
 import type { Asker, ClientLocation, Forecast, SupposedCheckout } from '@lic/core';
-import { denialCodes, holderFieldsVersion, wordedDenial } from '@lic/core/internal';
+import { denialCodes, holderFieldsVersion, wordedDenial } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import { notInForce } from '../../sessions/requests/session-commands.ts';

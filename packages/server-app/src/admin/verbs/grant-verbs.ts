@@ -1,5 +1,5 @@
 import type { GrantView, Ledger, LedgerCommand } from '@lic/core';
-import type { SeatsAtEnd } from '@lic/core/internal';
+import type { SeatsAtEnd } from '@lic/core/internal/ledger';
 import { isLicError, LicError } from '@lic/interfaces';
 import { hourMs, minuteMs } from '@lic/runtime/internal/durations';
 import { plural, pluralForm } from '@lic/runtime/internal/text';

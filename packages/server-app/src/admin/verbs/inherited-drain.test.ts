@@ -1,5 +1,5 @@
 import type { License } from '@lic/core';
-import { inheritedDrainVersion } from '@lic/core/internal';
+import { inheritedDrainVersion } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { inheritedDrain } from './inherited-drain.ts';
 

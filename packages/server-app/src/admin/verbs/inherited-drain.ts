@@ -1,5 +1,6 @@
 import type { License } from '@lic/core';
-import { inheritedDrainVersion, serverChanges } from '@lic/core/internal';
+import { serverChanges } from '@lic/core/internal';
+import { inheritedDrainVersion } from '@lic/core/internal/ledger';
 
 /** The remark on a license that replaces a drained server, whose successor the ledger drains too. */
 export function inheritedDrain(

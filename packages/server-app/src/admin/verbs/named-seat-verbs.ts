@@ -1,5 +1,5 @@
 import type { Ledger, PoolView } from '@lic/core';
-import { type NamePreview, type PoolViews, refusalError } from '@lic/core/internal';
+import { type NamePreview, type PoolViews, refusalError } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { queryLimits } from '@lic/protocol/internal';
 import { plural } from '@lic/runtime/internal/text';

@@ -1,5 +1,7 @@
 import type { PolicyDocument, PolicyRule } from '@lic/core';
-import { type DirectoryViews, ruleText, type UserGroup } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import type { DirectoryViews } from '@lic/core/internal/ledger';
+import type { UserGroup } from '@lic/core/internal/policy';
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plural } from '@lic/runtime/internal/text';
 import { unreadableText } from '../directory/group-outcome.ts';

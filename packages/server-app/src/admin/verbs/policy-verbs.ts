@@ -1,16 +1,13 @@
 import type { Ledger, PolicyDocument, PolicyPreview } from '@lic/core';
+import { ignoresUserCase, ruleText } from '@lic/core/internal';
 import {
   foldedNamesVersion,
-  groupChangesInSteps,
-  hostWarnings,
-  ignoresUserCase,
   policyCommands,
   policyUnder,
   policyVersionProblem,
-  reorderedReservations,
-  ruleText,
   wordedRefusal,
-} from '@lic/core/internal';
+} from '@lic/core/internal/ledger';
+import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal/policy';
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plainYaml } from '@lic/core/internal/yaml';
 import { LicError } from '@lic/interfaces';

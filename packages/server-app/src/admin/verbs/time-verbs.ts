@@ -1,4 +1,4 @@
-import { refusalError, type TimeResetPreview, timeStepsVersion } from '@lic/core/internal';
+import { refusalError, type TimeResetPreview, timeStepsVersion } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { isOff } from '../../cluster/clock/license-time.ts';
 import { differenceText } from '../../observe/watchers/clock-notices.ts';

@@ -1,4 +1,4 @@
-import type { ClockStep, ResetRequest } from '@lic/core/internal';
+import type { ClockStep, ResetRequest } from '@lic/core/internal/ledger';
 import type { Logger, PeerId, PeerLink, PeerNetwork, Runtime, Timer } from '@lic/interfaces';
 import { decodeClock, encodeAnswer, encodeQuestion } from './clock-frames.ts';
 import {

@@ -1,5 +1,5 @@
 import { joinLicenses } from '@lic/core';
-import { createLedger, decodeCommand } from '@lic/core/internal';
+import { createLedger, decodeCommand } from '@lic/core/internal/ledger';
 import { isLicError, type LogEntry, type LogStore, type StoreContents } from '@lic/interfaces';
 import type { LicenseService, VerifiedLicense } from './license-service.ts';
 

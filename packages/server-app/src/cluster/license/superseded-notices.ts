@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { supersededText, wordedText } from '@lic/core/internal';
+import { supersededText, wordedText } from '@lic/core/internal/ledger';
 import { type Notice, notice } from '@lic/protocol';
 
 /** A notice for each active license that was once superseded. */

@@ -1,5 +1,5 @@
 import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
-import { decodeCommand } from '@lic/core/internal';
+import { decodeCommand } from '@lic/core/internal/ledger';
 
 /**
  * A leader that lets so much license time pass in the log without a decision did not know that the signer is new, and

@@ -1,5 +1,5 @@
 import type { LedgerSettings } from '@lic/core';
-import { changedSettingsVersion } from '@lic/core/internal';
+import { changedSettingsVersion } from '@lic/core/internal/ledger';
 import { errorMessage } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../replica/context.ts';

@@ -1,7 +1,7 @@
 // The option `holdUpgrade` keeps the ledger version where it is, so that the servers can be rolled back (guarantee M8
 // Ledger versions).
 import type { Ledger } from '@lic/core';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ServerFacts } from '../replica/server-facts.ts';

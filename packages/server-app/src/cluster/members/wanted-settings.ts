@@ -1,6 +1,7 @@
 // The settings that each server's configuration asks for, and how they relate to those in the log (guarantee L1 Lease).
 import type { LedgerSettings } from '@lic/core';
-import { coveringSettings, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { coveringSettings } from '@lic/core/internal/ledger';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { ServerFacts } from '../replica/server-facts.ts';
 

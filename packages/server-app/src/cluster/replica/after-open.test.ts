@@ -1,4 +1,5 @@
-import { createLedger, defaultSettings, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { defaultSettings } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { errorCode } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';

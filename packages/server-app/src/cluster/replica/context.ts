@@ -8,7 +8,7 @@ import type {
   PoolViews,
   QueueViews,
   SettingsViews,
-} from '@lic/core/internal';
+} from '@lic/core/internal/ledger';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { AdminHooks } from '../../options/admin-hooks.ts';
 import type { ServerOptions } from '../../options/server-options.ts';

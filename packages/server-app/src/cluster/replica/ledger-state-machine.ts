@@ -1,5 +1,5 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import { decodeCommand } from '@lic/core/internal';
+import { decodeCommand } from '@lic/core/internal/ledger';
 import type { Logger, StateMachine } from '@lic/interfaces';
 
 /** The state hash after a log index was applied. */

@@ -1,5 +1,5 @@
 import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import type { Consensus } from '@lic/interfaces';
 import type { ProposalGate } from '../../edge/proposal-gate.ts';
 

@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { holderFieldsVersion } from '@lic/core/internal';
+import { holderFieldsVersion } from '@lic/core/internal/ledger';
 import type { Cause, Consensus, ConsensusStatus, TroubleCode } from '@lic/interfaces';
 import type { ControlHint } from '@lic/protocol/internal';
 import type { TriadClock } from '../clock/triad-clock.ts';

@@ -1,5 +1,11 @@
 import type { Ledger, LedgerCommand, LedgerResult } from '@lic/core';
-import { type ClockStep, encodeCommand, type PoolViews, type ResetRequest, timeStepsVersion } from '@lic/core/internal';
+import {
+  type ClockStep,
+  encodeCommand,
+  type PoolViews,
+  type ResetRequest,
+  timeStepsVersion,
+} from '@lic/core/internal/ledger';
 import { type Consensus, errorCode, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { ServedTime } from '../clock/served-time.ts';
 import { divergence, type TimeMark } from '../clock/time-marks.ts';

@@ -1,4 +1,4 @@
-import { holdOf } from '@lic/core/internal';
+import { holdOf } from '@lic/core/internal/ledger';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import type { ClientMessage } from '@lic/protocol';
 import type { ServerMessage } from '@lic/protocol/internal';

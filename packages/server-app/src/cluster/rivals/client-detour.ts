@@ -1,5 +1,5 @@
 import { type Ledger, sha256Hex } from '@lic/core';
-import { holdOf } from '@lic/core/internal';
+import { holdOf } from '@lic/core/internal/ledger';
 import type { PeerId } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
 import { probeMessage } from '@lic/protocol/internal';

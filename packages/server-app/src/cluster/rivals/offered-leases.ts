@@ -1,5 +1,5 @@
 import { type Ledger, type License, sha256Hex } from '@lic/core';
-import type { RivalServer, SettingsViews } from '@lic/core/internal';
+import type { RivalServer, SettingsViews } from '@lic/core/internal/ledger';
 import type { RivalPriority } from '../peers/rival-priority.ts';
 
 type LeaseLedger = Pick<Ledger, 'license' | 'summary' | 'longestHoldMs' | 'leaseExtensionMs'> &

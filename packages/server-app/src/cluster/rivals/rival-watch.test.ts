@@ -1,4 +1,4 @@
-import { lastingYieldVersion, ledgerVersions } from '@lic/core/internal';
+import { lastingYieldVersion, ledgerVersions } from '@lic/core/internal/ledger';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { type PeerId, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';

@@ -1,4 +1,4 @@
-import { incidentsVersion, lastingYieldVersion } from '@lic/core/internal';
+import { incidentsVersion, lastingYieldVersion } from '@lic/core/internal/ledger';
 import { errorCode, type PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { Offer, RivalPriority } from '../peers/rival-priority.ts';

@@ -1,4 +1,4 @@
-import { createLedger, timeStepsVersion } from '@lic/core/internal';
+import { createLedger, timeStepsVersion } from '@lic/core/internal/ledger';
 import { notice } from '@lic/protocol';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';

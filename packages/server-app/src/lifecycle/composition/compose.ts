@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import { SettingsUpdater } from '../../cluster/members/settings-updater.ts';
 import { supportedVersion } from '../../cluster/members/upgrade-hold.ts';

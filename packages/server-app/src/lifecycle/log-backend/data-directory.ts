@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { errorMessage, type Logger, type LogStore, type StoreContents } from '@lic/interfaces';
 import { asideName } from '@lic/runtime/internal/files';
 import { findLogLoss, type LogLoss, type LogLossParts } from '../../admin/recovery/log-loss.ts';

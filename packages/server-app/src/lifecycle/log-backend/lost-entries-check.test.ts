@@ -1,4 +1,5 @@
-import { createLedger, timingProfiles } from '@lic/core/internal';
+import { timingProfiles } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { type ConsensusState, LicError, type Runtime, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-import { oldestReleaseFor } from '@lic/core/internal';
+import { oldestReleaseFor } from '@lic/core/internal/ledger';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 

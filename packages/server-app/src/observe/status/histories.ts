@@ -1,4 +1,4 @@
-import { decodeCommand } from '@lic/core/internal';
+import { decodeCommand } from '@lic/core/internal/ledger';
 import type { PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { type HistorySituation, nextSteps, oneInstance, stepsText } from '@lic/protocol/internal';

@@ -1,5 +1,5 @@
 import type { LedgerSettings, LedgerSummary } from '@lic/core';
-import { changedSettingsVersion } from '@lic/core/internal';
+import { changedSettingsVersion } from '@lic/core/internal/ledger';
 import { type Notice, notice } from '@lic/protocol';
 import { activeValue, isAgreed, pendingKeys, type SettingKey } from '../../cluster/members/wanted-settings.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';

@@ -1,5 +1,6 @@
 import type { GrantView, PoolView, SeatTimeline } from '@lic/core';
-import { holderDetailsOf, stepAt, timelineFrom } from '@lic/core/internal';
+import { stepAt, timelineFrom } from '@lic/core/internal';
+import { holderDetailsOf } from '@lic/core/internal/ledger';
 import type { StatusReport } from '@lic/protocol';
 import { reportedTimeline } from '@lic/protocol/internal/api';
 import { type LicensedFeatures, LicenseTimelines } from '../../cluster/license/license-timelines.ts';

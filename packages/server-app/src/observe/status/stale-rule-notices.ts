@@ -1,5 +1,6 @@
 import type { Ledger, License, PolicyDocument } from '@lic/core';
-import { featureGraceEndMs, StaleRules } from '@lic/core/internal';
+import { featureGraceEndMs } from '@lic/core/internal';
+import { StaleRules } from '@lic/core/internal/policy';
 import { type Notice, notice } from '@lic/protocol';
 import { plural, pluralForm } from '@lic/runtime/internal/text';
 

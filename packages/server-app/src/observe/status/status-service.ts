@@ -1,4 +1,4 @@
-import { oldestReleaseFor } from '@lic/core/internal';
+import { oldestReleaseFor } from '@lic/core/internal/ledger';
 import type { ConsensusStatus, ConsensusTiming, PeerId } from '@lic/interfaces';
 import type { SharedWork } from '@lic/overload';
 import { type Notice, notice, type StatusReport } from '@lic/protocol';

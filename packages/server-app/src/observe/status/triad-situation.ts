@@ -1,6 +1,6 @@
 // Collects what one server knows into the input of `nextSteps`.
 
-import { lastingYieldVersion } from '@lic/core/internal';
+import { lastingYieldVersion } from '@lic/core/internal/ledger';
 import type { PeerId } from '@lic/interfaces';
 import { absentIncarnation } from '@lic/interfaces/internal';
 import {

@@ -1,4 +1,5 @@
-import { incidentsVersion, ledgerLimits, refusalError } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { incidentsVersion, refusalError } from '@lic/core/internal/ledger';
 import { errorCode, LicError } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import * as z from 'zod';

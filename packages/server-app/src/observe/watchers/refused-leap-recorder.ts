@@ -1,4 +1,4 @@
-import { incidentsVersion } from '@lic/core/internal';
+import { incidentsVersion } from '@lic/core/internal/ledger';
 import { errorCode } from '@lic/interfaces';
 import { PeriodicTask } from '@lic/runtime/internal/async';
 import type { MemberContext } from '../../cluster/replica/context.ts';

@@ -1,4 +1,4 @@
-import { termsVersion } from '@lic/core/internal';
+import { termsVersion } from '@lic/core/internal/ledger';
 import { isLicError } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
 import type { MemberContext } from '../../cluster/replica/context.ts';

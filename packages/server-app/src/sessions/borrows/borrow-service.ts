@@ -1,5 +1,6 @@
 import { type GrantView, parseLicense } from '@lic/core';
-import { type Rejection, signBorrowToken, verifyPresentedToken, wordedRefusal } from '@lic/core/internal';
+import { signBorrowToken, verifyPresentedToken } from '@lic/core/internal';
+import { type Rejection, wordedRefusal } from '@lic/core/internal/ledger';
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { BorrowMessage, ServerMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';

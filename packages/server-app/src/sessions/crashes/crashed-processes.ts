@@ -1,4 +1,4 @@
-import type { Holding, Shortage } from '@lic/core/internal';
+import type { Holding, Shortage } from '@lic/core/internal/ledger';
 import { protocolLimits } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';

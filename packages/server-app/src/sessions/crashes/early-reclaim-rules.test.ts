@@ -1,4 +1,4 @@
-import type { Holding } from '@lic/core/internal';
+import type { Holding } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { decideEarlyReclaim } from './early-reclaim-rules.ts';
 

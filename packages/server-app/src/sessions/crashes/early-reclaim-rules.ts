@@ -1,6 +1,6 @@
 // What may be freed before its hold has passed, because its process is said to have ended (guarantee L11 Crashed
 // processes). A cheat can say that of a running process, so these rules bound what it gains.
-import type { Holding } from '@lic/core/internal';
+import type { Holding } from '@lic/core/internal/ledger';
 import type { PoolBudgets } from './pool-budgets.ts';
 import type { Expense, FreedSeats } from './reclaim-budget.ts';
 

@@ -1,5 +1,5 @@
 import type { LedgerResult } from '@lic/core';
-import { leaseExtensionVersion } from '@lic/core/internal';
+import { leaseExtensionVersion } from '@lic/core/internal/ledger';
 import { silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { hourMs } from '@lic/runtime/internal/durations';

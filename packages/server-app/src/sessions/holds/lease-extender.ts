@@ -1,5 +1,6 @@
 import type { Ledger } from '@lic/core';
-import { leaseExtensionVersion, ledgerLimits } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { leaseExtensionVersion } from '@lic/core/internal/ledger';
 import { errorCode } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import { PeriodicTask } from '@lic/runtime/internal/async';

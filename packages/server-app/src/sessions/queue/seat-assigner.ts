@@ -1,5 +1,5 @@
 import type { AssignableView, Ledger, LedgerEvent } from '@lic/core';
-import type { AssignmentPlanner, Presence, QueueViews } from '@lic/core/internal';
+import type { AssignmentPlanner, Presence, QueueViews } from '@lic/core/internal/ledger';
 import { errorCode, type Timer } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { SignerGuard } from '../../cluster/license/signer-guard.ts';

@@ -1,7 +1,7 @@
 // A recovered log may have a seat whose answer never reached its client, and the lost servers may have given that seat
 // to somebody else. So no answer hands out a seat before its feature opens (guarantee M5 Recovery).
 import type { LedgerReply } from '@lic/core';
-import type { OpeningViews } from '@lic/core/internal';
+import type { OpeningViews } from '@lic/core/internal/ledger';
 import type { ServerMessage, WireGrant } from '@lic/protocol/internal';
 
 type Waits = Pick<OpeningViews, 'isWaitingToOpen'>;

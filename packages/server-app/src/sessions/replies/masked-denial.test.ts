@@ -1,13 +1,13 @@
 import type { Denial, LedgerCommand, PolicyDocument } from '@lic/core';
+import { ledgerLimits } from '@lic/core/internal';
 import {
   createLedger,
   denialCodes,
   encodeCommand,
-  ledgerLimits,
   ledgerVersions,
   licenseKeyCredential,
   termsVersion,
-} from '@lic/core/internal';
+} from '@lic/core/internal/ledger';
 import { seededRandom } from '@lic/runtime/internal/virtual';
 import { generatedInput, type SeededRandom } from '@lic/testkit';
 import { afterEach, expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import type { Denial, GrantView } from '@lic/core';
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import type { WireGrant } from '@lic/protocol/internal';
 import { expect, test } from 'vitest';
 import { deniedMessage, replyMessage } from './session-replies.ts';

@@ -1,5 +1,5 @@
 import type { GrantView, LedgerReply, QueueView } from '@lic/core';
-import { wordedDenial, wordedRefusal } from '@lic/core/internal';
+import { wordedDenial, wordedRefusal } from '@lic/core/internal/ledger';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import { errorReply } from '../../edge/clients/refusals.ts';
 import { notesMax } from '../holds/ending-grants.ts';

@@ -1,5 +1,5 @@
 import type { Denial } from '@lic/core';
-import { type Shortage, storedExplanation } from '@lic/core/internal';
+import { type Shortage, storedExplanation } from '@lic/core/internal/ledger';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { withWait } from '../../cluster/replica/stored-wording.ts';
 import type { ClientActivity } from '../holds/client-activity.ts';

@@ -1,5 +1,5 @@
 import type { DenialCode, DenialCodeEntry } from '@lic/core';
-import { denialCodes } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import type { SessionMessage } from '@lic/protocol/internal';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';

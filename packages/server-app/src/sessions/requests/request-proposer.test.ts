@@ -1,4 +1,4 @@
-import { bookingsVersion, ledgerVersions, recoverVersion, termsVersion } from '@lic/core/internal';
+import { bookingsVersion, ledgerVersions, recoverVersion, termsVersion } from '@lic/core/internal/ledger';
 import { consensusErrors } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { namedServers } from '../testing/licenses.ts';

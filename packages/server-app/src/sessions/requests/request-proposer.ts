@@ -1,5 +1,5 @@
 import type { LedgerResult } from '@lic/core';
-import { bookingsVersion, holderFieldsVersion, termsVersion } from '@lic/core/internal';
+import { bookingsVersion, holderFieldsVersion, termsVersion } from '@lic/core/internal/ledger';
 import { isLicError } from '@lic/interfaces';
 import type {
   BorrowMessage,

@@ -1,5 +1,5 @@
 import { type CheckoutCommand, type CheckoutItem, type DenialCode, type Ledger, sha256Hex } from '@lic/core';
-import type { Shortage } from '@lic/core/internal';
+import type { Shortage } from '@lic/core/internal/ledger';
 import type { SessionMessage } from '@lic/protocol/internal';
 import { itemOf } from './session-commands.ts';
 

@@ -1,5 +1,5 @@
 import { sha256Hex } from '@lic/core';
-import { recoverVersion, termsVersion } from '@lic/core/internal';
+import { recoverVersion, termsVersion } from '@lic/core/internal/ledger';
 import { expect, it } from 'vitest';
 import { borrowCommand, checkoutCommand, consumeCommand, notInForce } from './session-commands.ts';
 

@@ -1,6 +1,11 @@
 import { type CheckoutCommand, type CheckoutItem, type LedgerSummary, type SessionOpening, sha256Hex } from '@lic/core';
-import type { BorrowCommand, ConsumeCommand, SessionRequest } from '@lic/core/internal';
-import { recoverVersion, termsVersion } from '@lic/core/internal';
+import {
+  type BorrowCommand,
+  type ConsumeCommand,
+  recoverVersion,
+  type SessionRequest,
+  termsVersion,
+} from '@lic/core/internal/ledger';
 import type {
   BorrowMessage,
   CheckoutMessage,

@@ -1,5 +1,6 @@
 import type { GrantView, LedgerEvent, LedgerSummary, QueueView } from '@lic/core';
-import { ledgerLimits, serviceLimitsVersion } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { serviceLimitsVersion } from '@lic/core/internal/ledger';
 import { limits } from '@lic/overload';
 import { expect, it } from 'vitest';
 import { AddressShares } from './address-shares.ts';

@@ -1,5 +1,6 @@
 import type { Ledger, LedgerEvent, QueueView } from '@lic/core';
-import { ledgerLimits, serviceLimitsVersion } from '@lic/core/internal';
+import { ledgerLimits } from '@lic/core/internal';
+import { serviceLimitsVersion } from '@lic/core/internal/ledger';
 import { KeyedCounter, limits } from '@lic/overload';
 import { clientLimit, type LimitedOptions } from '../../edge/client-limits.ts';
 

@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { sha256Hex } from '@lic/core';
-import { foldCase, parseUsageLine } from '@lic/core/internal';
+import { parseUsageLine } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import type { AdminAction } from '../records/admin-actions.ts';
 import type { PlacedRecord, Timeline } from '../time/timeline.ts';

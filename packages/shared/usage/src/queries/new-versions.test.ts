@@ -1,5 +1,6 @@
 import type { LedgerCommand, LedgerReply, LicenseFeature, UsageLine } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions, parseUsageLine } from '@lic/core/internal';
+import { parseUsageLine } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { type Models, SeatEstimate } from '../renewal/estimate.ts';

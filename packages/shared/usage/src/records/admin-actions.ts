@@ -1,5 +1,5 @@
 import type { ActionFields, UsageLine } from '@lic/core';
-import { parseActionFields } from '@lic/core/internal';
+import { parseActionFields } from '@lic/core/internal/ledger';
 import type { UnchainedRecord } from './mask.ts';
 
 /** An administrative action. `done` is the time at which it was carried out, if it was recorded later. */

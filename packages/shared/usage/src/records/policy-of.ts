@@ -1,4 +1,4 @@
-import { foldCase, withDefaultCase } from '@lic/core/internal';
+import { foldCase, withDefaultCase } from '@lic/core/internal/policy';
 import { PolicyLookup, parsePolicy } from '@lic/core/internal/policy-text';
 import { RecentResults } from './recent-results.ts';
 

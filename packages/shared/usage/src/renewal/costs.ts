@@ -1,5 +1,5 @@
 import type { Price, PriceList } from '@lic/core';
-import { priceOf } from '@lic/core/internal';
+import { priceOf } from '@lic/core/internal/policy';
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 import type { Costs } from '@lic/protocol/internal/api';
 import { Zone } from '../figures/zone.ts';

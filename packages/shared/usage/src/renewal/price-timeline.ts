@@ -1,4 +1,4 @@
-import { isPriceOf } from '@lic/core/internal';
+import { isPriceOf } from '@lic/core/internal/policy';
 import type { FeatureUse } from '@lic/protocol/api';
 import { entryOf } from '../records/seat-records.ts';
 import type { TimeSpan } from '../records/selection.ts';

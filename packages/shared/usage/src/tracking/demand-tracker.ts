@@ -1,4 +1,4 @@
-import { type HolderDetails, holderDetailsOf } from '@lic/core/internal';
+import { type HolderDetails, holderDetailsOf } from '@lic/core/internal/ledger';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { Placement } from '../time/timeline.ts';
 import type { Books } from './books.ts';

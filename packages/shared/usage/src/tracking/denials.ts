@@ -1,5 +1,6 @@
 import type { DenialCodeEntry, HolderView } from '@lic/core';
-import { denialCodes, ruleText } from '@lic/core/internal';
+import { ruleText } from '@lic/core/internal';
+import { denialCodes } from '@lic/core/internal/ledger';
 import type { PolicyLookup } from '@lic/core/internal/policy-text';
 import type { UserEvent } from '@lic/protocol/internal/api';
 import type { Gauge } from './gauge.ts';

@@ -1,4 +1,4 @@
-import { foldCase, withoutQualifiers } from '@lic/core/internal';
+import { foldCase, withoutQualifiers } from '@lic/core/internal/policy';
 import type { Usage } from '@lic/protocol/api';
 
 /** The user, project or unlicensed feature that stands for all those beyond the limits. */

@@ -1,4 +1,4 @@
-import { holderDetailsOf } from '@lic/core/internal';
+import { holderDetailsOf } from '@lic/core/internal/ledger';
 import type { SeatRecord } from '../records/seat-records.ts';
 import { isAbout } from '../records/selection.ts';
 import type { Gap } from '../time/timeline.ts';

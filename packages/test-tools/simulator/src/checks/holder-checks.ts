@@ -1,6 +1,6 @@
 import type { HolderOptions, Identity } from '@lic/client';
 import type { GrantView } from '@lic/core';
-import { holderFieldsVersion } from '@lic/core/internal';
+import { holderFieldsVersion } from '@lic/core/internal/ledger';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';
 

@@ -1,5 +1,5 @@
 import type { GrantView, Ledger, LedgerCommand, LedgerEvent, LedgerReply, LedgerResult } from '@lic/core';
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import type { Leadership } from './leadership.ts';
 import { LogChecks } from './log-checks.ts';

@@ -1,5 +1,5 @@
 import type { GrantView, Ledger, LedgerCommand, LedgerEvent, LedgerResult } from '@lic/core';
-import { decodeCommand } from '@lic/core/internal';
+import { decodeCommand } from '@lic/core/internal/ledger';
 import { earlyEnds } from './early-ends.ts';
 import type { Leadership } from './leadership.ts';
 import { LicenseTimeChecks } from './license-time-checks.ts';

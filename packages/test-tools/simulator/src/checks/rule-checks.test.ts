@@ -1,5 +1,5 @@
 import type { GrantView, LedgerResult } from '@lic/core';
-import { createLedger, decodeCommand } from '@lic/core/internal';
+import { createLedger, decodeCommand } from '@lic/core/internal/ledger';
 import { LedgerFixture } from '@lic/core/internal/testing';
 import { expect, it } from 'vitest';
 import { RuleChecks } from './rule-checks.ts';

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { LedgerCommand, LedgerReply } from '@lic/core';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { LedgerKeys, ReferenceModel, viewsOfLedger, viewsOfModel, withoutIds } from '@lic/core/internal/testing';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';

@@ -1,5 +1,6 @@
 import { checkUsage, type UsageLine } from '@lic/core';
-import { decodeCommand, personalKeysVersion, readUsageFileName } from '@lic/core/internal';
+import { readUsageFileName } from '@lic/core/internal';
+import { decodeCommand, personalKeysVersion } from '@lic/core/internal/ledger';
 import type { SharedStore } from '@lic/hosting';
 import { type CustomerChange, runningMs, sharedLimits } from '@lic/hosting/internal';
 import type { MemoryDatabase } from '@lic/hosting/internal/testing';

@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { runningMs, sharedLimits } from '@lic/hosting/internal';
 import { describe, expect, it } from 'vitest';
 import { onPair, type Pair, takeoversOf } from './cluster.test.fixture.ts';

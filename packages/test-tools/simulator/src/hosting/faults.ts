@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import type { HostingProblem } from '@lic/hosting';
 import type { MemoryTables } from '@lic/hosting/internal/testing';
 import type { SeededRandom } from '@lic/testkit';

@@ -1,4 +1,4 @@
-import { personalKeysVersion } from '@lic/core/internal';
+import { personalKeysVersion } from '@lic/core/internal/ledger';
 import { hostingLimits } from '@lic/hosting/internal';
 import type { PlantedFault } from '@lic/hosting/internal/testing';
 import type { SeededRandom } from '@lic/testkit';

@@ -1,5 +1,6 @@
 import { type Client, connectTo, createClient } from '@lic/client';
-import { holderFieldsVersion, personalAccessIdOf, personalPublicKeyOf } from '@lic/core/internal';
+import { personalAccessIdOf, personalPublicKeyOf } from '@lic/core/internal';
+import { holderFieldsVersion } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { onPair, type Pair } from './cluster.test.fixture.ts';

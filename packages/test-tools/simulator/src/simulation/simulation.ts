@@ -1,5 +1,5 @@
 import { joinLicenses, type Ledger, type LedgerResult } from '@lic/core';
-import { decodeCommand } from '@lic/core/internal';
+import { decodeCommand } from '@lic/core/internal/ledger';
 import { errorMessage, type StateMachine } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { IdleSeatChecks } from '../checks/idle-seat-checks.ts';

@@ -1,5 +1,6 @@
 import type { AdminRole } from '@lic/core';
-import { adminKeyOf, roleRefusalsVersion } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
+import { roleRefusalsVersion } from '@lic/core/internal/ledger';
 import type { AdminMessage } from '@lic/protocol';
 import { type ProofScope, withProof } from '@lic/protocol/internal';
 import { describe, expect, it, vi } from 'vitest';

@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import type { Alert, AlertChannel, AlertOptions } from '@lic/server-app';
 import { expect, it } from 'vitest';

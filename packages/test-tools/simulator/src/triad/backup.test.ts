@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { createLedger, ledgerVersions } from '@lic/core/internal';
+import { createLedger, ledgerVersions } from '@lic/core/internal/ledger';
 import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,5 +1,5 @@
 import type { LedgerSettings } from '@lic/core';
-import { changedSettingsVersion } from '@lic/core/internal';
+import { changedSettingsVersion } from '@lic/core/internal/ledger';
 import { errorCode } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';

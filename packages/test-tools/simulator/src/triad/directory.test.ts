@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { type Directory, type GroupReading, LicError } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';

@@ -1,5 +1,5 @@
 import type { LedgerCommand } from '@lic/core';
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import type { Consensus } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

@@ -1,4 +1,4 @@
-import { frozenWaitVersion } from '@lic/core/internal';
+import { frozenWaitVersion } from '@lic/core/internal/ledger';
 import { errorCode } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { minuteMs } from '@lic/runtime/internal/durations';

@@ -1,4 +1,4 @@
-import { incidentsVersion } from '@lic/core/internal';
+import { incidentsVersion } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import {

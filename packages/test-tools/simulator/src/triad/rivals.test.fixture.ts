@@ -1,7 +1,7 @@
 import { encodeConfiguration } from '@lic/consensus/internal';
 import { simulatedLogStore } from '@lic/consensus/internal/testing';
 import { ed25519Scheme, joinLicenses, type UsageLine, verifyLicenses } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import type { Notice } from '@lic/protocol';
 import { restoreDataFolder } from '@lic/server-app/internal';
 import type { CrashLoss } from '@lic/testkit';

@@ -1,4 +1,5 @@
-import { acknowledgementsVersion, adminKeyOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
+import { acknowledgementsVersion } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
 import { describeActions, verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';

@@ -1,5 +1,5 @@
 import type { Grant } from '@lic/client';
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import { keyPair, nameServers, signFor } from '../cluster/cluster-license.ts';

@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
-import { adminKeyOf, signInsVersion } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
+import { signInsVersion } from '@lic/core/internal/ledger';
 import { type IdentityProvider, LicError } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { AdminRequest } from '@lic/protocol';

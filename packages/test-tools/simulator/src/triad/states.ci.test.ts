@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';

@@ -1,4 +1,4 @@
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { sleep } from '@lic/runtime/internal/async';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';

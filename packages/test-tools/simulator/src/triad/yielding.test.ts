@@ -1,4 +1,4 @@
-import { lastingYieldVersion } from '@lic/core/internal';
+import { lastingYieldVersion } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';

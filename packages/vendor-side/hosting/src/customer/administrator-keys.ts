@@ -1,6 +1,6 @@
 import type { Ledger } from '@lic/core';
 import type { HostedAdmins } from '@lic/core/internal';
-import { personalKeysVersion } from '@lic/core/internal';
+import { personalKeysVersion } from '@lic/core/internal/ledger';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls } from '@lic/server-app';

@@ -1,5 +1,5 @@
 import type { Ledger, PolicyDocument } from '@lic/core';
-import { patternCount } from '@lic/core/internal';
+import { patternCount } from '@lic/core/internal/policy';
 import { LicError, type Runtime } from '@lic/interfaces';
 import { TokenBucket } from '@lic/overload';
 import type { AdminMessage, ClientMessage } from '@lic/protocol';

@@ -1,6 +1,6 @@
 import type { Denial, DenialCodeEntry } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
-import { denialCodes, wordedDenial } from '@lic/core/internal';
+import { denialCodes, wordedDenial } from '@lic/core/internal/ledger';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { SerialQueue } from '@lic/runtime/internal/async';

@@ -1,5 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import type { ApiBackend } from '@lic/protocol/api';
 import { createServer, type Server, type ServerHost } from '@lic/server-app';
 import type { CustomerReports } from '../reports/hosted-reports.ts';

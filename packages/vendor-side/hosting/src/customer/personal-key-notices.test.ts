@@ -1,5 +1,5 @@
 import type { PersonalKeyView } from '@lic/core';
-import { foldCase } from '@lic/core/internal';
+import { foldCase } from '@lic/core/internal/policy';
 import { expect, it } from 'vitest';
 import { keyNotices } from './personal-key-notices.ts';
 

@@ -1,4 +1,4 @@
-import { encodeCommand } from '@lic/core/internal';
+import { encodeCommand } from '@lic/core/internal/ledger';
 import type { Runtime } from '@lic/interfaces';
 import { findLogLoss, lossLines } from '@lic/server-app/internal';
 import { chunksOf, type Salvage } from '../storage/customer-log.ts';

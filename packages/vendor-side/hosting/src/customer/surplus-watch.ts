@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import type { SurplusView } from '@lic/core/internal';
+import type { SurplusView } from '@lic/core/internal/ledger';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { protocolLimits } from '@lic/protocol/internal';

@@ -1,5 +1,5 @@
 import type { Ledger } from '@lic/core';
-import { createLedger } from '@lic/core/internal';
+import { createLedger } from '@lic/core/internal/ledger';
 import { chunksOf, type LogContents } from './customer-log.ts';
 
 /** The ledger that a log leads to. */

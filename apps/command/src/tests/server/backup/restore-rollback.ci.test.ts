@@ -1,7 +1,7 @@
 import { appendFile, copyFile, readdir, rm } from 'node:fs/promises';
 import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { printedBy } from '@lic/common/src/testing/printed.ts';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
 import { GivenBackup } from '@lic/setup/src/by-key/replacement/given-backup.ts';
 import { until } from '@lic/support/waiting';

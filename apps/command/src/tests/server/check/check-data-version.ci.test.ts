@@ -4,7 +4,7 @@ import { logDirectory } from '@lic/common/src/config/data-paths.ts';
 import { fileLogStore } from '@lic/consensus';
 import { whyNoLocalCluster } from '@lic/consensus-etcd/internal';
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
-import { ledgerVersions } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { runtime } from '@lic/runtime';
 import { startWithLedgerVersion } from '@lic/server/src/testing/other-release.ts';
 import { describe, expect, it } from 'vitest';

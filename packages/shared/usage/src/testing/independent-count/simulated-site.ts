@@ -1,5 +1,5 @@
 import type { AddedLine, LedgerCommand, LedgerEvent, LedgerReply } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { parsePolicy } from '@lic/core/internal/policy-text';
 import { dayMs, minuteMs } from '@lic/runtime/internal/durations';
 import type { SeededRandom } from '@lic/testkit';

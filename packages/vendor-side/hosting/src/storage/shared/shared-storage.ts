@@ -1,4 +1,5 @@
-import { encodeBase64url, ledgerVersions } from '@lic/core/internal';
+import { encodeBase64url } from '@lic/core/internal';
+import { ledgerVersions } from '@lic/core/internal/ledger';
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import type {
   DocumentChange,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { addLicenses, type GrantView, type LedgerCommand, type LedgerReply, type License } from '@lic/core';
-import { createLedger, encodeCommand, ledgerVersions, licenseFilesMax } from '@lic/core/internal';
+import { licenseFilesMax } from '@lic/core/internal';
+import { createLedger, encodeCommand, ledgerVersions } from '@lic/core/internal/ledger';
 import { dayMs } from '@lic/runtime/internal/durations';
 import type { SentFile } from './checks/sent-file.ts';
 
