@@ -102,7 +102,7 @@ export default {
       comment: 'Users copy the examples, and `@lic/NAME/internal` may change in any version.',
       severity: 'error',
       from: { path: '^examples/', pathNot: testFile },
-      to: { path: '^packages/.+/src/(internal([.]ts$|/)|(ledger|policy|in-memory)/index[.]ts$)' },
+      to: { path: '^packages/.+/src/(internal([.]ts$|/)|(ledger|policy|in-memory|hosting-protocol)/index[.]ts$)' },
     },
     {
       name: 'contracts-import-nothing',
@@ -150,6 +150,23 @@ export default {
       severity: 'error',
       from: { path: '^packages/(client|protocol)/src/', pathNot: [testFile, '^packages/client/src/standalone/'] },
       to: { path: '^packages/core/src/(ledger|policy)/', dependencyTypesNot: ['type-only'] },
+    },
+    {
+      name: 'triad-without-the-vendor',
+      comment: 'The packages of a triad and its client know nothing of the office and of hosting, which build on them.',
+      severity: 'error',
+      from: { path: '^packages/', pathNot: '^packages/(vendor-side|test-tools/simulator)/' },
+      to: { path: '^packages/vendor-side/' },
+    },
+    {
+      name: 'hosted-behind-the-option',
+      comment: '`hosted/` implements the option `host` of `createServer`. The other layers see only a `Behaviour`.',
+      severity: 'error',
+      from: {
+        path: '^packages/server-app/src/',
+        pathNot: [testFile, '/src/(hosted/|internal[.]ts$|lifecycle/composition/behaviour(-of)?[.]ts$)'],
+      },
+      to: { path: '^packages/server-app/src/hosted/' },
     },
     {
       name: 'browser-packages-without-node',

@@ -745,6 +745,9 @@ importers:
       '@lic/transport-ws':
         specifier: workspace:*
         version: link:../../packages/transport-ws
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor-side/vendor-office
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -1656,6 +1659,9 @@ importers:
       '@lic/usage':
         specifier: workspace:*
         version: link:../../shared/usage
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../vendor-office
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -83,6 +83,11 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/core/src/internal.ts': ["export * from './ledger/index.ts';", 'ledger-has-its-own-entry'],
   'packages/client/src/standalone/stored.ts': ["import '@lic/core/ledger/index';"],
   'packages/client/src/eager.ts': ["import '@lic/core/ledger/index';", 'clients-load-the-ledger-on-demand'],
+  'packages/vendor-side/hosting/src/index.ts': ["import '@lic/core';"],
+  'packages/core/src/sells.ts': ["import '@lic/hosting';", 'core-imports', 'triad-without-the-vendor'],
+  'packages/server-app/src/hosted/waking.ts': ['export {};'],
+  'packages/server-app/src/lifecycle/composition/behaviour-of.ts': ["import '../../hosted/waking.ts';"],
+  'packages/server-app/src/lifecycle/run.ts': ["import '../hosted/waking.ts';", 'hosted-behind-the-option'],
 };
 
 /** Makes each package of the sample importable by its name, with an entry point for each of its source files. */

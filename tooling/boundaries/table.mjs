@@ -64,6 +64,7 @@ export const mayImport = {
     'packages/shared/runtime',
     'packages/server-app',
     'packages/shared/metrics',
+    'packages/vendor-side/vendor-office',
   ],
   'packages/shared/postgres': ['packages/interfaces', 'packages/shared/runtime'],
   'packages/vendor-side/hosting-postgres': [
@@ -208,6 +209,7 @@ export const mayImport = {
     'packages/test-tools/testkit',
     'packages/transport-tcp',
     'packages/transport-ws',
+    'packages/vendor-side/vendor-office',
   ],
   'labs/conformance': [
     'apps/common',
@@ -323,7 +325,7 @@ export const importOrder = {
   'packages/vendor-side/hosting/src': ['storage', 'reports', 'customer', 'process'],
   'packages/integrations/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor-side/vendor-office/src': [
-    'causes',
+    ['causes', 'hosting-protocol'],
     'journal',
     'store',
     'store-suite',

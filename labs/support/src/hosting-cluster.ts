@@ -1,5 +1,4 @@
 import type { LookupFunction } from 'node:net';
-import { labelOfAccessId } from '@lic/core/internal';
 import { freeBasePort } from './free-ports.ts';
 import { type Backend, type Balancing, HostingBalancer, whyNoHaproxy } from './haproxy.ts';
 import { type HostedRoute, HostingVendor } from './hosting-vendor.ts';
@@ -143,9 +142,8 @@ export class HostingCluster implements AsyncDisposable {
 
   /** The addresses that the office gives the customer with this access. They need {@link loopbackLookup}. */
   addressesOf({ id }: HostedRoute['access']): string[] {
-    const label = labelOfAccessId(id);
-    if (label === undefined) throw new Error(`${id} is no access id.`);
-    return this.#addresses(label);
+    // An access id has the form `LABEL.REST`.
+    return this.#addresses(id.slice(0, id.indexOf('.')));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,5 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { keyIdOf } from '@lic/core';
-import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import { askHttp } from './http-client.ts';
 import { LicProcess } from './lic-process.ts';
 import { runLic } from './run-lic.ts';
@@ -67,8 +66,9 @@ export class HostingVendor implements AsyncDisposable {
     return this.#hosting?.pid ?? 0;
   }
 
-  async secret(): Promise<HostingSecret> {
-    const secret = parseHostingSecret(await readFile(this.directory.at('hosting.secret'), 'utf8'));
+  /** Reads the hosting secret with `parseHostingSecret`. The office's tests import this package, so it can't import that. */
+  async secret<Secret>(parse: (text: string) => Secret | undefined): Promise<Secret> {
+    const secret = parse(await readFile(this.directory.at('hosting.secret'), 'utf8'));
     if (secret === undefined) throw new Error('lic has written no hosting secret.');
     return secret;
   }

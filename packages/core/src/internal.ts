@@ -1,6 +1,7 @@
 // Code that only lic's own packages use. It may change in any version.
 // Every client loads what it uses of this entry point, so the ledger and the policy's rules have their own.
 
+export { hmacSha256 } from '#crypto';
 export {
   type BorrowTokenFields,
   borrowTimeMs,
@@ -10,47 +11,22 @@ export {
   withoutLicenses,
 } from './borrow/borrow-token.ts';
 export { isSameHostName } from './borrow/host-name.ts';
+export { type Access, accessProofOf, type ProofBinding } from './credentials/access-proof.ts';
 export { claimAt, nameIn, whyNoRole } from './credentials/claims.ts';
 export { pastedSecret } from './credentials/pasted-secret.ts';
+export {
+  formatPersonalKey,
+  hasPersonalKey,
+  type PersonalKey,
+  parsePersonalKey,
+  personalPublicKeyOf,
+  personalSecretBytes,
+  personalSecretOf,
+} from './credentials/personal-key.ts';
 export { adminKeyOf } from './crypto/admin-key.ts';
 export { decodeBase64url, encodeBase64url } from './crypto/base64.ts';
 export { schemeForPrivateKey } from './crypto/signature.ts';
 export { readVendorKeys } from './crypto/vendor-keys.ts';
-export { type Access, accessProofOf, type ProofBinding } from './hosting/access-proof.ts';
-export { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from './hosting/hosted-admins.ts';
-export { administrationAgent, hostedClientsMax } from './hosting/hosted-clients.ts';
-export {
-  type HostedFigures,
-  type HostingPullAnswer,
-  type HostingPullBody,
-  hostedFiguresSchema,
-  hostingPull,
-  labelOfAccessId,
-  labelOfTlsName,
-  labelSchema,
-} from './hosting/hosting-pull.ts';
-export {
-  accessSecretOf,
-  formatHostingSecret,
-  type HostingSecret,
-  hostedIdentityOf,
-  parseHostingSecret,
-  pullTokenOf,
-} from './hosting/hosting-secret.ts';
-export {
-  formatPersonalKey,
-  generationOfCheck,
-  hasPersonalKey,
-  type PersonalKey,
-  parsePersonalKey,
-  personalAccessIdOf,
-  personalCheckOf,
-  personalPublicKeyOf,
-  personalSecretBytes,
-  personalSecretOf,
-  publicKeyOfAccessId,
-  shortPersonalKeyOf,
-} from './hosting/personal-key.ts';
 export {
   adminNamePattern,
   adminRoles,
@@ -79,7 +55,7 @@ export { combineLicenses, licenseSetHash, licensesInForce } from './license/lice
 export { type LicenseSummary, summarizeLicenses } from './license/license-summary.ts';
 export { featureNames, unpackFeatures } from './license/packages.ts';
 export { periodEndMs, periodStartMs } from './license/period.ts';
-export { type HostFactKind, hostFactHashes, isSameHost, reducedHostId } from './license/servers/host-binding.ts';
+export { type HostFactKind, hostFactHashes, hostFactKinds } from './license/servers/host-binding.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { endpointOf, sharedAddresses } from './license/servers/server-addresses.ts';
 export { isOneServerAtMost, serverChanges } from './license/servers/server-changes.ts';

@@ -2,6 +2,7 @@
 
 export { adminText, type ProofScope, type UnsignedMessage, withProof } from './admin-proof.ts';
 export { adminRequestSchema, controlRequestSchema, roleFor } from './admin-verbs.ts';
+export { administrationAgent } from './administration-agent.ts';
 export { type WantedReservations, withAllPools } from './all-pools.ts';
 export {
   adminSchema,

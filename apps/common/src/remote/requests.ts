@@ -1,8 +1,7 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
-import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
-import { roleFor } from '@lic/protocol/internal';
+import { administrationAgent, roleFor } from '@lic/protocol/internal';
 import { CheckedConnection } from './checked-connection.ts';
 import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';

@@ -5,7 +5,6 @@ import { type Certificate, loadOrMakeCertificate, makeCertificate } from '@lic/c
 import { productVersion } from '@lic/common/src/system/product-version.ts';
 import { isWritableDirectory, temporaryRoots } from '@lic/common/src/system/temporary-directories.ts';
 import { consoleFiles } from '@lic/console';
-import type { HostingSecret } from '@lic/core/internal';
 import { type HostingOptions, startHosting } from '@lic/hosting';
 import { serveRequests } from '@lic/hosting/internal';
 import { httpApi } from '@lic/http-api';
@@ -15,6 +14,7 @@ import { runtime } from '@lic/runtime';
 import type { TlsSettings } from '@lic/sockets/node';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
+import type { HostingSecret } from '@lic/vendor/internal/hosting';
 import { monitoringPort } from './monitoring-port.ts';
 import { officePulls } from './office-pulls.ts';
 import { isDatabase, openStorage } from './open-storage.ts';

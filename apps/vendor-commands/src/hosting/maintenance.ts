@@ -1,7 +1,6 @@
 import { plain, print, printError } from '@lic/common/src/output/print.ts';
 import { printUnconfirmed } from '@lic/common/src/output/unconfirmed.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
-import { labelSchema } from '@lic/core/internal';
 import {
   type HostingTime,
   requestClosing,
@@ -12,6 +11,7 @@ import {
 } from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
 import { plural } from '@lic/runtime/internal/text';
+import { labelSchema } from '@lic/vendor/internal/hosting';
 import { mailboxesAt } from './places.ts';
 
 export interface StorageOptions {

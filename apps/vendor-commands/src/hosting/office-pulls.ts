@@ -1,7 +1,7 @@
 import { postToVendor } from '@lic/client/internal';
-import { type HostingSecret, hostingPull, pullTokenOf } from '@lic/core/internal';
 import type { SendPull } from '@lic/hosting';
 import { LicError } from '@lic/interfaces';
+import { type HostingSecret, hostingPull, pullTokenOf } from '@lic/vendor/internal/hosting';
 
 /** The process gives a pull up earlier. An answer has a whole license file. */
 const limits = { requestMsMax: 30_000, answerBytesMax: 4 * 1024 * 1024 };

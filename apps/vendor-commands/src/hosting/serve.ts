@@ -10,7 +10,7 @@ import { plain, print } from '@lic/common/src/output/print.ts';
 import { untilInterrupted } from '@lic/common/src/system/interrupted.ts';
 import { notifyReady } from '@lic/common/src/system/readiness.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
-import { type HostingSecret, parseHostingSecret, pastedSecret } from '@lic/core/internal';
+import { pastedSecret } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { originExpected, originFrom } from '@lic/protocol/internal/api';
 import { runtime } from '@lic/runtime';
@@ -19,6 +19,7 @@ import { CertificateWatch } from '@lic/server/src/daemon/certificate-watch.ts';
 import { createPinoLogger } from '@lic/server/src/daemon/logging/pino-logger.ts';
 import { exitSoon } from '@lic/server/src/daemon/thread-pool.ts';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
+import { type HostingSecret, parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { type HostingService, openHostingService } from './hosting-service.ts';
 import { isDatabase } from './open-storage.ts';
 

@@ -1,9 +1,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { parseHostingSecret } from '@lic/core/internal';
 import { LicError, type Logger } from '@lic/interfaces';
 import { type Office, Sales } from '@lic/vendor';
 import { runCall } from '@lic/vendor/internal';
+import { parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { catalogName } from '@lic/vendor/store';
 import { openHostingService } from '../hosting/hosting-service.ts';
 

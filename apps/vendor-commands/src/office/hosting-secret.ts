@@ -4,7 +4,7 @@ import { readText } from '@lic/common/src/files/read-file.ts';
 import { plain, print } from '@lic/common/src/output/print.ts';
 import { asInvoker } from '@lic/common/src/system/as-owner.ts';
 import { usageError } from '@lic/common/src/system/usage-error.ts';
-import { parseHostingSecret } from '@lic/core/internal';
+import { parseHostingSecret } from '@lic/vendor/internal/hosting';
 import type { SecretOptions } from './open-office.ts';
 import { writeOutput } from './output-file.ts';
 import { openStaffApi } from './staff-api.ts';

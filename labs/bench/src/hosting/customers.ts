@@ -1,8 +1,8 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { canonicalize, parseLicense, sha256Hex, signLicense } from '@lic/core';
-import { accessSecretOf, hostedIdentityOf, labelOfAccessId } from '@lic/core/internal';
 import type { HostedRoute, HostingVendor } from '@lic/support/hosting-vendor';
+import { accessSecretOf, hostedIdentityOf, labelOfAccessId, parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { journalToCopy, writeJournal } from '../office/generated-office.ts';
 
 /** A hosted customer, as its clients know it. */
@@ -25,7 +25,7 @@ export async function generateCustomers(vendor: HostingVendor, count: number, se
   if (served >= count) throw new Error(`This run serves ${served} customers, so --customers must be higher.`);
   const { access } = await vendor.redeem(await vendor.sell(original, '1y'));
   await vendor.stopOffice();
-  const secret = await vendor.secret();
+  const secret = await vendor.secret(parseHostingSecret);
   const privateKeyPem = readFileSync(vendor.directory.at('vendor.key'), 'utf8');
   const journal = journalToCopy(vendor.office, original);
   const label = labelOfAccessId(access.id);

@@ -7,7 +7,6 @@ import { connectTo, type ServerConnection } from '@lic/client';
 import {
   adminKeyOf,
   formatPersonalKey,
-  labelOfAccessId,
   personalPublicKeyOf,
   personalSecretBytes,
   personalSecretOf,
@@ -20,6 +19,7 @@ import { type HostedRoute, HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';
 import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
+import { labelOfAccessId, parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { type Administrator, featuresOf, type NamedTerms, Servers, type Target } from './servers.ts';
 
 /** The last day of the sale. A catalog has no dates, so every feature ends then. */
@@ -145,7 +145,12 @@ export class HostedServer extends Servers implements AsyncDisposable {
     const storage = await openDirectoryStorage(vendor.data, context);
     try {
       const sendPull = () => Promise.reject(new Error('The stored answer is enough.'));
-      await using hosting = await startHosting({ ...context, storage, secret: await vendor.secret(), sendPull });
+      await using hosting = await startHosting({
+        ...context,
+        storage,
+        secret: await vendor.secret(parseHostingSecret),
+        sendPull,
+      });
       const { publicKey: key } = await adminKeyOf(this.#token);
       await hosting.administer(label, { verb: 'adminAdd', name: 'root', key, role: 'admin' });
     } finally {

@@ -1,9 +1,9 @@
 import { createClient } from '@lic/client';
-import { labelOfAccessId } from '@lic/core/internal';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { PostgresCluster, postgresPassword, whyNoPostgres } from '@lic/support/postgres';
 import { runLic } from '@lic/support/run-lic';
 import { tls } from '@lic/transport-tcp';
+import { labelOfAccessId } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 
 /** Runs `lic hosting …`, and returns all that it has printed. */

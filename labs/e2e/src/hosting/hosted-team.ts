@@ -4,13 +4,13 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { type Client, createClient, type Grant } from '@lic/client';
 import type { UsageLine } from '@lic/core';
-import { labelOfAccessId } from '@lic/core/internal';
 import type { Tunnel } from '@lic/sockets/node';
 import { type HostingCluster, loopbackLookup } from '@lic/support/hosting-cluster';
 import type { HostedRoute } from '@lic/support/hosting-vendor';
 import { runLic } from '@lic/support/run-lic';
 import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
+import { labelOfAccessId } from '@lic/vendor/internal/hosting';
 import { expect } from 'vitest';
 
 const seats = 2;

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectTo, createClient } from '@lic/client';
-import { labelOfAccessId } from '@lic/core/internal';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { runLic } from '@lic/support/run-lic';
 import { tls } from '@lic/transport-tcp';
+import { labelOfAccessId } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 
 /** Sells hosted seats, and redeems their key. */

@@ -1,11 +1,11 @@
 import { connectTo } from '@lic/client';
 import { createClient, fileBorrowStore } from '@lic/client/node';
-import { hostedIdentityOf, labelOfAccessId, pullTokenOf } from '@lic/core/internal';
 import { HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';
 import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { tls } from '@lic/transport-tcp';
+import { hostedIdentityOf, labelOfAccessId, parseHostingSecret, pullTokenOf } from '@lic/vendor/internal/hosting';
 import { expect, it, onTestFinished, vi } from 'vitest';
 
 const features = [
@@ -43,7 +43,7 @@ it('a product and lic keep their seats when the hosting secret is replaced, and 
   await using command = new RunningProcess('env', ...variables, ...licCommand, ...checkout);
   await command.line('Ctrl-C gives');
 
-  const leaked = await vendor.secret();
+  const leaked = await vendor.secret(parseHostingSecret);
   const { access: oldAccess } = await vendor.redeem(key);
   const label = labelOfAccessId(oldAccess.id)!;
   const { publicKey: oldKey } = await hostedIdentityOf(leaked, label);

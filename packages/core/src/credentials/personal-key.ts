@@ -1,8 +1,7 @@
 import { hkdf } from '@noble/hashes/hkdf.js';
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex } from '@noble/hashes/utils.js';
-import { ed25519Scheme, hmacSha256 } from '#crypto';
-import type { HostingSecret } from './hosting-secret.ts';
+import { ed25519Scheme } from '#crypto';
 
 /** The parts of the key with which one person or job takes hosted seats. It is entered where the license key is. */
 export interface PersonalKey {
@@ -10,17 +9,13 @@ export interface PersonalKey {
   readonly label: string;
   /** From {@link personalSecretOf}. The ledger stores only its public key. */
   readonly secret: string;
-  /** From {@link personalCheckOf}. It shows the office that a hosting process has issued the key. */
+  /** The check value, which shows the office that a hosting process has issued the key. */
   readonly check: string;
 }
 
 /** The number of random bytes that {@link personalSecretOf} needs. */
 export const personalSecretBytes = 32;
 
-const checkBytes = 16;
-/** These characters have 70 bits. */
-const shortKeyChars = 12;
-const publicKeyPrefix = 'ed25519:';
 /** Domain separation: the same secret gives an administrator another key. */
 const info = new TextEncoder().encode('lic-personal-key-1');
 /** A key without its dashes. */
@@ -36,22 +31,6 @@ export function personalSecretOf(random: Uint8Array): string {
 export async function personalPublicKeyOf(secret: string): Promise<string> {
   const seed = hkdf(sha256, new TextEncoder().encode(secret), undefined, info, 32);
   return (await ed25519Scheme.generate(seed)).publicKey;
-}
-
-/** The end of a public key, which stands for it in lists. That keeps the longest list under half a megabyte. */
-export function shortPersonalKeyOf(publicKey: string): string {
-  return publicKey.slice(-shortKeyChars);
-}
-
-/** The check value of a personal key. It names its generation, so the office can verify it after a new hosting secret. */
-export function personalCheckOf({ generation, value }: HostingSecret, label: string, publicKey: string): string {
-  const mac = hmacSha256(value, `personal ${label} ${publicKey}`);
-  return `${generation}x${bytesToHex(mac.subarray(0, checkBytes))}`;
-}
-
-/** The generation of the hosting secret that a check value names. */
-export function generationOfCheck(check: string): number {
-  return Number.parseInt(check, 10);
 }
 
 /** The text that a user enters. It has at most 134 characters. */
@@ -74,17 +53,6 @@ export function parsePersonalKey(text: string): PersonalKey | undefined {
 /** Whether a text has a personal key, or the beginning of one. */
 export function hasPersonalKey(text: string): boolean {
   return /\blic\p{Dash}user\p{Dash}[\da-z]{8}/iu.test(text) || keysIn(text).length > 0;
-}
-
-/** The access id that names the public key of a personal key. */
-export function personalAccessIdOf(label: string, publicKey: string): string {
-  return `${label}.user-${publicKey.slice(publicKeyPrefix.length)}`;
-}
-
-/** The public key that an access id names. Undefined for the access id of a license key. */
-export function publicKeyOfAccessId(accessId: string): string | undefined {
-  const encoded = /^[\da-z]{20}\.user-([\w-]{43})$/.exec(accessId)?.[1];
-  return encoded === undefined ? undefined : `${publicKeyPrefix}${encoded}`;
 }
 
 function keysIn(text: string): RegExpExecArray[] {

@@ -4,11 +4,12 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { ed25519Scheme } from '@lic/core';
-import { adminKeyOf, type HostingSecret, parseHostingSecret } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { askHttp } from '@lic/support/http-client';
 import { Office, type Order, Sales } from '@lic/vendor';
 import { callOffBody, moveBody, moveCalls, runCall } from '@lic/vendor/internal';
+import { type HostingSecret, parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { OfficeService } from '@lic/vendor/service';
 import { nextKey } from '../../servers/vendor-keys.ts';
 import { cad } from '../desk.ts';

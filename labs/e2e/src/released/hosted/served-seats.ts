@@ -3,13 +3,13 @@ import { type Client, connectTo, createClient, type ServerConnection } from '@li
 import type { ActivatingClient } from '@lic/client/node';
 import { lic } from '@lic/command/src/testing/lic.ts';
 import { keyIdOf } from '@lic/core';
-import { parseHostingSecret } from '@lic/core/internal';
 import { silentLogger, type TransportFactory } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
+import { parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { OfficeService } from '@lic/vendor/service';
 import { openHostingService } from '@lic/vendor-commands/src/hosting/hosting-service.ts';
 import { openOffice } from '@lic/vendor-commands/src/office/open-office.ts';

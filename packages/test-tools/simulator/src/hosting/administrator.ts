@@ -1,15 +1,10 @@
 import { connectTo } from '@lic/client';
-import {
-  personalAccessIdOf,
-  personalCheckOf,
-  personalPublicKeyOf,
-  personalSecretBytes,
-  personalSecretOf,
-} from '@lic/core/internal';
+import { personalPublicKeyOf, personalSecretBytes, personalSecretOf } from '@lic/core/internal';
 import { isLicError, type Logger } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/internal/api';
 import type { SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
+import { personalAccessIdOf, personalCheckOf } from '@lic/vendor/internal/hosting';
 import { type Balancers, balancerNames } from './balancers.ts';
 import type { Checker } from './checker.ts';
 import type { Change, EnteredKey, IssuedKey } from './key-model.ts';

@@ -1,8 +1,9 @@
 import { ed25519Scheme, signLicense } from '@lic/core';
-import { type Access, accessSecretOf, adminKeyOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import { type Access, adminKeyOf } from '@lic/core/internal';
 import type { SendPull } from '@lic/hosting';
 import { LicError } from '@lic/interfaces';
 import { virtualEpochMs } from '@lic/runtime/internal/virtual';
+import { accessSecretOf, type HostingSecret, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import type { SwitchChange } from './key-model.ts';
 
 export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };

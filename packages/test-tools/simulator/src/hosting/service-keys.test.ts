@@ -1,7 +1,8 @@
 import { type Client, connectTo, createClient } from '@lic/client';
-import { personalAccessIdOf, personalPublicKeyOf } from '@lic/core/internal';
+import { personalPublicKeyOf } from '@lic/core/internal';
 import { holderFieldsVersion } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
+import { personalAccessIdOf } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 import { onPair, type Pair } from './cluster.test.fixture.ts';
 import { accessOf, adminSecret, feature, vendorKey } from './office.ts';

@@ -1,9 +1,9 @@
 import type { Ledger } from '@lic/core';
-import type { HostedAdmins } from '@lic/core/internal';
 import { personalKeysVersion } from '@lic/core/internal/ledger';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls } from '@lic/server-app';
+import type { HostedAdmins } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';

@@ -1,7 +1,7 @@
 import type { Ledger } from '@lic/core';
-import { hostedClientsMax } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { hostedClientsMax } from '@lic/vendor/internal/hosting';
 import { seatsSold } from './customer-size.ts';
 
 /** How many clients one customer's server has room for. */

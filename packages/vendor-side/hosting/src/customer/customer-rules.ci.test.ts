@@ -1,4 +1,4 @@
-import { hostedClientsMax } from '@lic/core/internal';
+import { hostedClientsMax } from '@lic/vendor/internal/hosting';
 import { assert, expect, it } from 'vitest';
 import { roomLimits } from './client-room.ts';
 import { TestCustomer } from './customer.test.fixture.ts';

@@ -1,8 +1,8 @@
 import type { Denial } from '@lic/core';
-import type { HostedFigures } from '@lic/core/internal';
 import type { Connection, Logger, Runtime } from '@lic/interfaces';
 import type { ApiAccess } from '@lic/protocol/api';
 import type { HostControls, ServerHost } from '@lic/server-app';
+import type { HostedFigures } from '@lic/vendor/internal/hosting';
 import type { HostedReports } from '../reports/hosted-reports.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import type { ConnectionPurpose } from './client-room.ts';

@@ -1,11 +1,11 @@
 import type { Denial, DenialCodeEntry } from '@lic/core';
-import type { HostedFigures } from '@lic/core/internal';
 import { denialCodes, wordedDenial } from '@lic/core/internal/ledger';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import type { HostControls, Server, ServerHost } from '@lic/server-app';
 import { isKeyValid } from '@lic/server-app/internal';
+import type { HostedFigures } from '@lic/vendor/internal/hosting';
 import type { CustomerReports } from '../reports/hosted-reports.ts';
 import { AdministratorKeys } from './administrator-keys.ts';
 import { ClientRoom, type ConnectionPurpose } from './client-room.ts';

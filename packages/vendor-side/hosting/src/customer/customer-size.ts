@@ -1,5 +1,5 @@
 import type { PoolView } from '@lic/core';
-import { hostedClientsMax } from '@lic/core/internal';
+import { hostedClientsMax } from '@lic/vendor/internal/hosting';
 
 /**
  * The size by which a customer's limits grow: the seats of all its pools, with their overdraft. An uncounted feature

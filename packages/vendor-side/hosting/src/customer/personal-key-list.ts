@@ -1,6 +1,6 @@
 import type { Ledger } from '@lic/core';
-import { shortPersonalKeyOf } from '@lic/core/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import { shortPersonalKeyOf } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
 import { parseDocument, writeDocument } from './json-document.ts';

@@ -1,4 +1,4 @@
-import { hostedFiguresSchema } from '@lic/core/internal';
+import { hostedFiguresSchema } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 import { snapshotEntries } from '../storage/compaction.ts';
 import { holdMs, hourMs, TestCustomer } from './customer.test.fixture.ts';

@@ -1,6 +1,6 @@
 import type { Ledger, LedgerResult } from '@lic/core';
-import type { HostedFigures } from '@lic/core/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import type { HostedFigures } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';

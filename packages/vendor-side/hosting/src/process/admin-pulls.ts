@@ -1,5 +1,10 @@
-import { type HostedAdmins, type HostingPullAnswer, type HostingPullBody, isPresentAdmin } from '@lic/core/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
+import {
+  type HostedAdmins,
+  type HostingPullAnswer,
+  type HostingPullBody,
+  isPresentAdmin,
+} from '@lic/vendor/internal/hosting';
 import { readAdmins } from '../customer/administrator-keys.ts';
 import { readValidKeys } from '../customer/personal-key-list.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';

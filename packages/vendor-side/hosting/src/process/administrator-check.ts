@@ -1,5 +1,5 @@
-import { type HostingPullAnswer, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
+import { type HostingPullAnswer, type HostingSecret, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { hasStoredKey } from '../customer/administrator-keys.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { recordName } from './customer-pulls.ts';

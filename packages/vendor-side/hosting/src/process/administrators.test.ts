@@ -1,7 +1,8 @@
 import { signLicense } from '@lic/core';
-import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { errorCode, LicError, silentLogger } from '@lic/interfaces';
 import type { ApiBackend } from '@lic/protocol/api';
+import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 import { holdMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';

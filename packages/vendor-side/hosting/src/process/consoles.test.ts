@@ -1,8 +1,10 @@
 import { signLicense } from '@lic/core';
-import { administrationAgent, adminKeyOf, type HostingPullAnswer, hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
+import { administrationAgent } from '@lic/protocol/internal';
+import { type HostingPullAnswer, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { describe, expect, it } from 'vitest';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';

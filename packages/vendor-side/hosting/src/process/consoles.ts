@@ -1,4 +1,3 @@
-import { labelOfTlsName } from '@lic/core/internal';
 import {
   type HttpExchange,
   type HttpHandler,
@@ -13,6 +12,7 @@ import { networkOf } from '@lic/overload/internal';
 import type { ApiAccess, ApiBackend, HttpApiFactory } from '@lic/protocol/api';
 import { type PageRight, rightOfPage } from '@lic/protocol/internal/api';
 import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
+import { labelOfTlsName } from '@lic/vendor/internal/hosting';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
 import { hostingLimits } from './hosting-limits.ts';

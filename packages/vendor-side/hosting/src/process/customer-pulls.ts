@@ -1,7 +1,7 @@
-import type { HostedFigures, HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
 import { encodeBase64url } from '@lic/core/internal';
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import type { HostedFigures, HostingPullAnswer, HostingPullBody } from '@lic/vendor/internal/hosting';
 import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
 import {
   type CustomerRecord,

@@ -1,5 +1,5 @@
 import { sha256Hex } from '@lic/core';
-import type { HostedFigures, HostingPullAnswer } from '@lic/core/internal';
+import type { HostedFigures, HostingPullAnswer } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 
 const saleSchema = z.object({

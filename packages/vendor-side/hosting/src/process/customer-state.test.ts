@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import type { HostingPullAnswer } from '@lic/core/internal';
+import type { HostingPullAnswer } from '@lic/vendor/internal/hosting';
 import { describe, expect, it } from 'vitest';
 import { type CustomerRecord, withAnswer } from './customer-record.ts';
 import {

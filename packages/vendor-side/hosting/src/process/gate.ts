@@ -1,15 +1,9 @@
 import { timingSafeEqual } from 'node:crypto';
-import {
-  accessProofOf,
-  accessSecretOf,
-  administrationAgent,
-  type HostingSecret,
-  labelOfAccessId,
-  labelOfTlsName,
-} from '@lic/core/internal';
+import { accessProofOf } from '@lic/core/internal';
 import type { Connection, Runtime, Timer } from '@lic/interfaces';
 import { decodeClientMessage } from '@lic/protocol';
-import type { HelloMessage } from '@lic/protocol/internal';
+import { administrationAgent, type HelloMessage } from '@lic/protocol/internal';
+import { accessSecretOf, type HostingSecret, labelOfAccessId, labelOfTlsName } from '@lic/vendor/internal/hosting';
 import type { ConnectionPurpose } from '../customer/client-room.ts';
 import { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';

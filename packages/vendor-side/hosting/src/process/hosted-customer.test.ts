@@ -1,4 +1,4 @@
-import { administrationAgent } from '@lic/core/internal';
+import { administrationAgent } from '@lic/protocol/internal';
 import { describe, expect, it } from 'vitest';
 import { hostingLimits } from './hosting-limits.ts';
 import { accessIdOf, HostingWorld, helloOf, labelOf } from './testing/hosting-world.ts';

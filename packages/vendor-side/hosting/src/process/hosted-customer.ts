@@ -1,7 +1,7 @@
-import { type HostingPullAnswer, hostedIdentityOf, publicKeyOfAccessId } from '@lic/core/internal';
 import type { LicError, Logger, Timer } from '@lic/interfaces';
 import { KeyedCounter } from '@lic/overload';
 import { SerialQueue } from '@lic/runtime/internal/async';
+import { type HostingPullAnswer, hostedIdentityOf, publicKeyOfAccessId } from '@lic/vendor/internal/hosting';
 import { roomLimits } from '../customer/client-room.ts';
 import type { CustomerServer, KeyValidity } from '../customer/customer-server-contract.ts';
 import { AdministratorCheck } from './administrator-check.ts';

@@ -1,6 +1,6 @@
-import { labelSchema } from '@lic/core/internal';
 import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { clockRules } from '@lic/server-app/internal';
+import { labelSchema } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 import { requireRecovery } from '../customer/opening.ts';
 import type { ProcessClock } from '../customer/process-clock.ts';

@@ -1,5 +1,6 @@
-import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { type Connection, silentLogger as logger } from '@lic/interfaces';
+import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { describe, expect, it } from 'vitest';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { openSharedStorage } from '../storage/shared/shared-storage.ts';

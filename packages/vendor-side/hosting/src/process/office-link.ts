@@ -1,6 +1,6 @@
-import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { KeyedCounter, TokenBucket } from '@lic/overload';
+import type { HostingPullAnswer, HostingPullBody } from '@lic/vendor/internal/hosting';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 

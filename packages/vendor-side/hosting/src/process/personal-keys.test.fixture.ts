@@ -1,13 +1,8 @@
-import {
-  administrationAgent,
-  type HostingPullAnswer,
-  hostedIdentityOf,
-  personalAccessIdOf,
-  personalPublicKeyOf,
-} from '@lic/core/internal';
+import { personalPublicKeyOf } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
-import type { ServerMessage } from '@lic/protocol/internal';
+import { administrationAgent, type ServerMessage } from '@lic/protocol/internal';
+import { type HostingPullAnswer, hostedIdentityOf, personalAccessIdOf } from '@lic/vendor/internal/hosting';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { StoredCustomer } from '../storage/hosting-storage.ts';

@@ -1,5 +1,6 @@
-import { adminKeyOf, personalAccessIdOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { dayMs } from '@lic/runtime/internal/durations';
+import { personalAccessIdOf } from '@lic/vendor/internal/hosting';
 import { describe, expect, it, vi } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';

@@ -1,6 +1,6 @@
 import { ed25519Scheme, signLicense } from '@lic/core';
-import { hostedIdentityOf } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
+import { hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';
 import type { TenureHolder } from '../storage/hosting-storage.ts';

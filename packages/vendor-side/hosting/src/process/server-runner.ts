@@ -1,6 +1,6 @@
-import { type HostingSecret, personalCheckOf } from '@lic/core/internal';
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import type { SerialQueue } from '@lic/runtime/internal/async';
+import { type HostingSecret, personalCheckOf } from '@lic/vendor/internal/hosting';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import type { HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
 import type { CustomerPulls } from './customer-pulls.ts';

@@ -1,8 +1,8 @@
-import type { HostingSecret } from '@lic/core/internal';
 import { type Connection, type HttpHandler, LicError, type Listener, type Logger, type Runtime } from '@lic/interfaces';
 import { writeFamilies } from '@lic/metrics';
 import { inSlices } from '@lic/overload';
 import type { HttpApiFactory } from '@lic/protocol/api';
+import type { HostingSecret } from '@lic/vendor/internal/hosting';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import { ProcessClock, withNow } from '../customer/process-clock.ts';

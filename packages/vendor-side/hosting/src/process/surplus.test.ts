@@ -1,8 +1,9 @@
 import type { LicenseFeature } from '@lic/core';
-import { adminKeyOf, type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import type { ApiBackend } from '@lic/protocol/api';
 import { dayMs } from '@lic/runtime/internal/durations';
+import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import { describe, expect, it } from 'vitest';
 import { hourMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';

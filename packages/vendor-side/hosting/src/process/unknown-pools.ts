@@ -1,7 +1,7 @@
 // An office that was restored lacks the sales since its backup. Their pools run on, and no order can end them.
 import { parseLicense, splitLicenses } from '@lic/core';
-import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { type HostingSecret, hostedIdentityOf } from '@lic/vendor/internal/hosting';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { recordName } from './customer-pulls.ts';

@@ -1,5 +1,5 @@
+import { ledgerLimits } from '@lic/core/internal';
 import * as z from 'zod';
-import { ledgerLimits } from '../ledger/contract/limits.ts';
 
 const publicKey = z.string().max(200);
 

@@ -1,7 +1,5 @@
-import { hmac } from '@noble/hashes/hmac.js';
-import { sha256 } from '@noble/hashes/sha2.js';
-import { ed25519Scheme } from '#crypto';
-import { encodeBase64url } from '../crypto/base64.ts';
+import { ed25519Scheme } from '@lic/core';
+import { encodeBase64url, hmacSha256 } from '@lic/core/internal';
 
 // The office and a hosting process derive the same keys from the hosting secret, so neither has to send the other one.
 
@@ -45,6 +43,5 @@ export function pullTokenOf(secret: HostingSecret): string {
 }
 
 function derive({ value }: HostingSecret, purpose: string): Uint8Array {
-  const encoder = new TextEncoder();
-  return hmac(sha256, encoder.encode(value), encoder.encode(purpose));
+  return hmacSha256(value, purpose);
 }

@@ -1,19 +1,16 @@
-import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
-import { adminKeyOf } from '../crypto/admin-key.ts';
-import { labelOfAccessId } from './hosting-pull.ts';
 import {
+  adminKeyOf,
   formatPersonalKey,
-  generationOfCheck,
   hasPersonalKey,
   parsePersonalKey,
-  personalAccessIdOf,
-  personalCheckOf,
   personalPublicKeyOf,
   personalSecretBytes,
   personalSecretOf,
-  publicKeyOfAccessId,
-} from './personal-key.ts';
+} from '@lic/core/internal';
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { labelOfAccessId } from './hosting-pull.ts';
+import { generationOfCheck, personalAccessIdOf, personalCheckOf, publicKeyOfAccessId } from './personal-key-checks.ts';
 
 const seeded = { seed: 1, numRuns: 50 };
 const value = 'a'.repeat(64);

@@ -1,5 +1,5 @@
-import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
+import { type HostingSecret, hostedIdentityOf } from '../hosting-protocol/hosting-secret.ts';
 import { salesIn, whyEnded } from '../issuing/places/sale.ts';
 import { type HostedSale, isHostedSale } from '../sales/hosted-sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';

@@ -1,7 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { adminKeyOf, hostedIdentityOf, pullTokenOf } from '@lic/core/internal';
+import { adminKeyOf } from '@lic/core/internal';
 import { expect, it, vi } from 'vitest';
+import { hostedIdentityOf, pullTokenOf } from '../hosting-protocol/hosting-secret.ts';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import { Shop } from '../shop/shop.ts';

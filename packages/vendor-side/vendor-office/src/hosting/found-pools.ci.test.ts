@@ -1,8 +1,9 @@
 import { cp } from 'node:fs/promises';
 import { keyIdOf } from '@lic/core';
-import { type HostingPullAnswer, hostedIdentityOf, pullTokenOf } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
+import type { HostingPullAnswer } from '../hosting-protocol/hosting-pull.ts';
+import { hostedIdentityOf, pullTokenOf } from '../hosting-protocol/hosting-secret.ts';
 import { signerOf } from '../issuing/sign-file.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import { Sales } from '../sales/sales.ts';

@@ -1,7 +1,8 @@
 // A restored office can't tell a sale that is entered again from a new one. Only a pull shows that its pool runs already.
-import type { HostingPullBody } from '@lic/core/internal';
+
 import { LicError } from '@lic/interfaces';
 import { dayMs } from '@lic/runtime/internal/durations';
+import type { HostingPullBody } from '../hosting-protocol/hosting-pull.ts';
 import { saleIn } from '../issuing/places/sale.ts';
 import type { JournalEntry } from '../journal/entries.ts';
 import {

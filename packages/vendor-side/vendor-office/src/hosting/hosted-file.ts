@@ -1,6 +1,6 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
-import { hostedIdentityOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { hostedIdentityOf } from '../hosting-protocol/hosting-secret.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { assertRunning, saleIn } from '../issuing/places/sale.ts';

@@ -1,7 +1,9 @@
-import { accessSecretOf, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { dayMs } from '@lic/runtime/internal/durations';
 import * as z from 'zod';
+import { labelOfAccessId } from '../hosting-protocol/hosting-pull.ts';
+import { accessSecretOf } from '../hosting-protocol/hosting-secret.ts';
+import { publicKeyOfAccessId } from '../hosting-protocol/personal-key-checks.ts';
 import { dayOf } from '../input/calendar.ts';
 import { paidUntil, saleIfAny, signedMoveOf, whyEnded } from '../issuing/places/sale.ts';
 import { accessIdOf, addressFor, type HostedSale, renewUrlIn, wasHosted } from '../sales/hosted-sale.ts';

@@ -1,21 +1,19 @@
 import { cp } from 'node:fs/promises';
 import { parseLicense, splitLicenses } from '@lic/core';
-import {
-  accessSecretOf,
-  formatPersonalKey,
-  hostedIdentityOf,
-  labelOfAccessId,
-  parseHostingSecret,
-  personalAccessIdOf,
-  personalCheckOf,
-  personalPublicKeyOf,
-  pullTokenOf,
-} from '@lic/core/internal';
+import { formatPersonalKey, personalPublicKeyOf } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it, vi } from 'vitest';
 import { revokedList } from '../customers/revocations.ts';
 import { eraseCustomer } from '../erasure/erase-customer.ts';
+import { labelOfAccessId } from '../hosting-protocol/hosting-pull.ts';
+import {
+  accessSecretOf,
+  hostedIdentityOf,
+  parseHostingSecret,
+  pullTokenOf,
+} from '../hosting-protocol/hosting-secret.ts';
+import { personalAccessIdOf, personalCheckOf } from '../hosting-protocol/personal-key-checks.ts';
 import { dayOf } from '../input/calendar.ts';
 import { parseCatalog } from '../input/catalog.ts';
 import { hasLicenseKey } from '../input/license-key.ts';

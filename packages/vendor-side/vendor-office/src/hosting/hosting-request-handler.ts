@@ -1,12 +1,7 @@
 import { sha256Hex } from '@lic/core';
-import {
-  type HostingPullAnswer,
-  type HostingPullBody,
-  type HostingSecret,
-  hostedIdentityOf,
-  pullTokenOf,
-} from '@lic/core/internal';
 import { errorMessage, LicError } from '@lic/interfaces';
+import type { HostingPullAnswer, HostingPullBody } from '../hosting-protocol/hosting-pull.ts';
+import { type HostingSecret, hostedIdentityOf, pullTokenOf } from '../hosting-protocol/hosting-secret.ts';
 import { signedMoveOf, whyEnded } from '../issuing/places/sale.ts';
 import { assertNoFork } from '../issuing/starting-point.ts';
 import type { ErasureEntry } from '../journal/entries.ts';

@@ -1,13 +1,8 @@
 // The office learns no name of a personal key. Until the seats move out, the customer's ledger decides which are valid.
 import { timingSafeEqual } from 'node:crypto';
-import {
-  generationOfCheck,
-  parsePersonalKey,
-  personalAccessIdOf,
-  personalCheckOf,
-  personalPublicKeyOf,
-} from '@lic/core/internal';
+import { parsePersonalKey, personalPublicKeyOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { generationOfCheck, personalAccessIdOf, personalCheckOf } from '../hosting-protocol/personal-key-checks.ts';
 import { type HostedSale, saleWithLabel } from '../sales/hosted-sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 

@@ -1,7 +1,7 @@
-import type { HostedFigures } from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import { dayMs } from '@lic/runtime/internal/durations';
 import { expect, it, vi } from 'vitest';
+import type { HostedFigures } from '../hosting-protocol/hosting-pull.ts';
 import { dateOf, dayAt } from '../input/calendar.ts';
 import { SampleOffice } from '../testing/sample-office.ts';
 import { FigureWriter, readSeatUse } from './seat-figures.ts';

@@ -1,9 +1,10 @@
 // What hosting processes report about the use of a customer's seats. It names no user.
 import { isDeepStrictEqual } from 'node:util';
-import { cancellationMark, type HostedFigures, hostedFiguresSchema } from '@lic/core/internal';
+import { cancellationMark } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { plural } from '@lic/runtime/internal/text';
 import * as z from 'zod';
+import { type HostedFigures, hostedFiguresSchema } from '../hosting-protocol/hosting-pull.ts';
 import { dayAt, dayOf } from '../input/calendar.ts';
 import { folders, parseJsonDocument, readJson } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';

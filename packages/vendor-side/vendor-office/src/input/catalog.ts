@@ -1,6 +1,5 @@
 import { canonicalize, parseTerms, sha256Hex } from '@lic/core';
 import {
-  labelOfTlsName,
   licenseFeatureSchema,
   licenseLimits,
   licenseServerSchema,
@@ -11,6 +10,7 @@ import { parseYaml, yamlProblem } from '@lic/core/internal/yaml';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { decodeLeniently, decodeText } from '@lic/text/internal';
 import * as z from 'zod';
+import { labelOfTlsName } from '../hosting-protocol/hosting-pull.ts';
 import { checkInput } from './check-input.ts';
 
 /** The name of a vendor, product or server. */

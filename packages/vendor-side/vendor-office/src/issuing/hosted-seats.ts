@@ -1,6 +1,6 @@
 import type { LicenseFeature, SeatTimeline } from '@lic/core';
-import { hostedClientsMax } from '@lic/core/internal';
 import { type Cause, refusal } from '../causes/cause.ts';
+import { hostedClientsMax } from '../hosting-protocol/hosted-clients.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';

@@ -1,5 +1,5 @@
-import { labelSchema } from '@lic/core/internal';
 import * as z from 'zod';
+import { labelSchema } from '../hosting-protocol/hosting-pull.ts';
 import { erasureFields } from './erasure-fields.ts';
 
 /** The vendor's name for a customer. It is a part of file names and license ids. */

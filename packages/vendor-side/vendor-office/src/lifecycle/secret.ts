@@ -1,10 +1,10 @@
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import type { HostingSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { writeSecretFile } from '@lic/runtime/internal/files';
 import { ignoreSecretAt, keepRulesOutOfStash } from '../directory/ignore-rules.ts';
 import { readSecretFile, shownSecretPath } from '../directory/secret-file.ts';
+import type { HostingSecret } from '../hosting-protocol/hosting-secret.ts';
 import { licenseKeyOf } from '../input/license-key.ts';
 import { normalOldKey } from '../input/old-key.ts';
 import type { Office } from '../office/office.ts';

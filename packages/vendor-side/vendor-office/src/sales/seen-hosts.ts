@@ -1,10 +1,10 @@
 import { sha256Hex } from '@lic/core';
-import { isSameHost } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
 import { hostReportSchema, type RefreshRequest } from '../input/sale-messages.ts';
 import { saleIn } from '../issuing/places/sale.ts';
+import { isSameHost } from '../issuing/places/same-host.ts';
 import { type Machine, machinesOf } from '../journal/machines.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';

@@ -1,10 +1,10 @@
-import { hostingPull } from '@lic/core/internal';
 import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
 import type { HostingRequestHandler } from '../hosting/hosting-request-handler.ts';
 import { hostedRecordSchema, keyRequestSchema, tokenRequestSchema } from '../hosting/messages.ts';
 import type { MoveRequestHandler } from '../hosting/moving/move-request-handler.ts';
+import { hostingPull } from '../hosting-protocol/hosting-pull.ts';
 import { activateRequestSchema, activationRecordSchema, deactivateRequestSchema } from '../input/sale-messages.ts';
 import type { Activations } from '../sales/activations.ts';
 import { wrongKind } from '../sales/service-context.ts';

@@ -1,9 +1,9 @@
 import { sha256Hex } from '@lic/core';
-import { formatHostingSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { decodeAnyText } from '@lic/text/internal';
 import * as z from 'zod';
 import { useGeneration } from '../hosting/generations.ts';
+import { formatHostingSecret } from '../hosting-protocol/hosting-secret.ts';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { type Catalog, parseCatalog } from '../input/catalog.ts';
 import { Secret } from '../lifecycle/secret.ts';

@@ -1,8 +1,8 @@
-import { hostingPull, pullTokenOf } from '@lic/core/internal';
 import { type HostingOptions, type HostingStorage, startHosting } from '@lic/hosting';
 import { startCustomerServer } from '@lic/hosting/internal';
 import { memoryStorage } from '@lic/hosting/internal/testing';
 import type { SeenAs, VirtualRuntime } from '@lic/testkit';
+import { hostingPull, pullTokenOf } from '@lic/vendor/internal/hosting';
 import { hostedCertificateSha256, hostingHost, type Internet } from './internet.ts';
 import type { Timeline } from './timeline.ts';
 import type { Vendor } from './vendor.ts';

@@ -1,11 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { postToVendor } from '@lic/client/internal';
-import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import type { HttpHandler, Runtime } from '@lic/interfaces';
 import type { VirtualRuntime } from '@lic/testkit';
 import { Office, type Order, Sales } from '@lic/vendor';
 import { type CallContext, runCall } from '@lic/vendor/internal';
+import { type HostingSecret, parseHostingSecret } from '@lic/vendor/internal/hosting';
 import { MemoryStore } from '@lic/vendor/internal/testing';
 import { OfficeService } from '@lic/vendor/service';
 import { catalogName } from '@lic/vendor/store';

@@ -1,14 +1,14 @@
-import {
-  accessProofOf,
-  accessSecretOf,
-  type HostingPullAnswer,
-  type HostingPullBody,
-  type HostingSecret,
-} from '@lic/core/internal';
+import { accessProofOf } from '@lic/core/internal';
 import { type Connection, type Frame, LicError, silentLogger, type Transport } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import { AnswerDelay } from '@lic/testkit/internal';
+import {
+  accessSecretOf,
+  type HostingPullAnswer,
+  type HostingPullBody,
+  type HostingSecret,
+} from '@lic/vendor/internal/hosting';
 import { onTestFinished } from 'vitest';
 import type { ConnectionPurpose } from '../../customer/client-room.ts';
 import type { CustomerServer, CustomerServerOptions } from '../../customer/customer-server-contract.ts';

@@ -1,5 +1,5 @@
 // What a move changes in the pulls of hosting processes.
-import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
+import type { HostingPullAnswer, HostingPullBody } from '../../hosting-protocol/hosting-pull.ts';
 import { saleIn, signedMoveOf } from '../../issuing/places/sale.ts';
 import { type HostedSale, revisionOf, wasHosted } from '../../sales/hosted-sale.ts';
 import { readSale } from '../../sales/sales.ts';

@@ -1,6 +1,7 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
-import { accessSecretOf, endpointOf, hostedIdentityOf } from '@lic/core/internal';
+import { endpointOf } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
+import { accessSecretOf, hostedIdentityOf } from '../../hosting-protocol/hosting-secret.ts';
 import { assertRunning, type SaleState, signedMoveOf } from '../../issuing/places/sale.ts';
 import { planIssue } from '../../issuing/plan-issue.ts';
 import type { MoveEntry } from '../../journal/entries.ts';

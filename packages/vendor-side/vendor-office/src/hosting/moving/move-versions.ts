@@ -1,5 +1,5 @@
 // Whether the new servers can take over the hosted ledger. All functions are pure.
-import type { HostedAdmins } from '@lic/core/internal';
+import type { HostedAdmins } from '../../hosting-protocol/hosted-admins.ts';
 
 /** The default of `ledgerVersionMax`, in a request and in a stored move. */
 const unnamedVersion = 12;

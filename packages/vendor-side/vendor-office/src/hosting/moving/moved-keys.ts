@@ -1,7 +1,8 @@
 // Which personal keys learn the addresses of a customer's own servers. Those servers check no key, so the office does.
-import { shortPersonalKeyOf } from '@lic/core/internal';
+
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { shortPersonalKeyOf } from '../../hosting-protocol/personal-key-checks.ts';
 import { signedMoveOf } from '../../issuing/places/sale.ts';
 import type { HostedSale } from '../../sales/hosted-sale.ts';
 import { folders, readJson, writeJson } from '../../store/documents.ts';

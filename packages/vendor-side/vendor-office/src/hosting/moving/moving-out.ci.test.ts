@@ -1,16 +1,15 @@
 import { cp, rm } from 'node:fs/promises';
 import { parseLicense, splitLicenses } from '@lic/core';
-import {
-  accessSecretOf,
-  formatPersonalKey,
-  hostedIdentityOf,
-  parseHostingSecret,
-  personalCheckOf,
-  personalPublicKeyOf,
-  pullTokenOf,
-} from '@lic/core/internal';
+import { formatPersonalKey, personalPublicKeyOf } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
+import {
+  accessSecretOf,
+  hostedIdentityOf,
+  parseHostingSecret,
+  pullTokenOf,
+} from '../../hosting-protocol/hosting-secret.ts';
+import { personalCheckOf } from '../../hosting-protocol/personal-key-checks.ts';
 import type { Order } from '../../input/order.ts';
 import { Sales } from '../../sales/sales.ts';
 import { withProof } from '../../servers/messages.ts';

@@ -1,6 +1,7 @@
 // Who may move a hosted customer out. Only its server knows its administrators, so the pulls report their public keys.
-import { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from '@lic/core/internal';
+
 import { errorMessage } from '@lic/interfaces';
+import { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from '../../hosting-protocol/hosted-admins.ts';
 import { saleIn } from '../../issuing/places/sale.ts';
 import { firstAdminKeyOf } from '../../sales/first-administrator.ts';
 import { type HostedSale, wasHosted } from '../../sales/hosted-sale.ts';

@@ -1,5 +1,4 @@
 import { sha256Hex } from '@lic/core';
-import { isSameHost, reducedHostId } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plain } from '@lic/runtime/internal/text';
 import { type Day, dateOf, dayAt, dayOf } from '../../input/calendar.ts';
@@ -13,6 +12,7 @@ import { isGrantedAgain } from '../reissues.ts';
 import { hostsMax, type Occupancy } from './occupancy.ts';
 import { placesAt, type Sale, type SaleState } from './sale.ts';
 import { type ClockReadings, SaleClocks } from './sale-clocks.ts';
+import { isSameHost, reducedHostId } from './same-host.ts';
 
 /** How often one machine may take a place in a day. Each time lengthens the journal. */
 export const activationsPerDayMax = 20;

@@ -1,7 +1,7 @@
+import { hostBindingOf, hostIdOf, isHost } from '@lic/core';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { hostBindingOf, isHost, isSameHost, reducedHostId } from './host-binding.ts';
-import { hostIdOf } from './host-id.ts';
+import { isSameHost, reducedHostId } from './same-host.ts';
 
 const cards = ['00:11:22:33:44:01', '00:11:22:33:44:02', '00:11:22:33:44:03', '00:11:22:33:44:04'];
 const machines = fc.record({
