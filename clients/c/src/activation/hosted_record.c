@@ -1,31 +1,9 @@
 #include "activation/hosted_record.h"
 
-#include <string.h>
-
-#include "json/shape.h"
 #include "json/write.h"
 #include "license/license.h"
 
 enum { PAUSE_MS_MIN = 10000 };
-
-static const struct field shape[] = {
-    {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
-    {"issuedAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL}, {"refreshAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
-    {"addresses", FIELD_TEXTS, FIELD_REQUIRED, NULL},   {0},
-};
-
-static bool is_absent(const struct json *member) { return member == NULL || member->type == JSON_NULL; }
-
-bool hosted_record_has_shape(const struct json *fields) {
-  size_t count = json_list(fields, "addresses")->count;
-  if (!json_has_shape(fields, shape) || count == 0 || count > ADDRESSES_MAX) return false;
-  const struct json *paid_until = json_member(fields, "paidUntilMs");
-  if (!is_absent(paid_until) && paid_until->type != JSON_NUMBER) return false;
-  const struct json *access = json_member(fields, "access");
-  if (is_absent(access)) return true;
-  const char *secret = json_text_or(access, "secret", NULL);
-  return text_is_name(json_text(access, "id")) && secret != NULL && strlen(secret) < ACCESS_SECRET_SIZE;
-}
 
 void hosted_record_addresses(const struct record *record, struct address_list *list) {
   const struct json *texts = json_list(&record->fields, "addresses");
@@ -50,7 +28,7 @@ void hosted_record_write(struct buffer *text, const struct record *record, const
   json_open(text, NULL, '{');
   for (size_t i = 0; i < record->fields.count; i++) {
     const struct json *member = &record->fields.items[i];
-    if (!is_absent(member) && text_is_among(member->key, known)) json_put_member(text, member);
+    if (!json_is_absent(member) && text_is_among(member->key, known)) json_put_member(text, member);
   }
   json_open(text, "service", '{');
   json_put_text(text, "url", url);

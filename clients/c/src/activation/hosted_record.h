@@ -5,13 +5,7 @@
 #include "activation/last_attempt.h"
 #include "logic/access.h"
 
-/** What the name of a hosted record's file begins with. Products up to 0.6.0 read no such file. */
-#define HOSTED_PREFIX "hosted-"
-
 #define HOSTED_UNEXPECTED_ANSWER "the response is not the record for these hosted seats"
-
-/** Checks the fields but for the id and the token's length, which have the rules of every record. */
-bool hosted_record_has_shape(const struct json *fields);
 
 /** The addresses that speak TLS. */
 void hosted_record_addresses(const struct record *record, struct address_list *list);

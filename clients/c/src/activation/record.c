@@ -2,11 +2,14 @@
 
 #include <string.h>
 
-#include "activation/hosted_record.h"
 #include "base/failure.h"
 #include "json/shape.h"
 #include "json/write.h"
+#include "license/host_id.h"
 #include "local/attempts.h"
+#include "local/machine_id.h"
+#include "logic/access.h"
+#include "logic/address.h"
 #include "system/files.h"
 #include "system/machine.h"
 
@@ -22,6 +25,24 @@ static const struct field shape[] = {
     {"fileEndsAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL}, {0},
 };
 
+static const struct field hosted_shape[] = {
+    {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"issuedAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL}, {"refreshAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
+    {"addresses", FIELD_TEXTS, FIELD_REQUIRED, NULL},   {0},
+};
+
+/** Checks the fields but for the id and the token's length, which have the rules of every record. */
+static bool has_hosted_shape(const struct json *fields) {
+  size_t count = json_list(fields, "addresses")->count;
+  if (!json_has_shape(fields, hosted_shape) || count == 0 || count > ADDRESSES_MAX) return false;
+  const struct json *paid_until = json_member(fields, "paidUntilMs");
+  if (!json_is_absent(paid_until) && paid_until->type != JSON_NUMBER) return false;
+  const struct json *access = json_member(fields, "access");
+  if (json_is_absent(access)) return true;
+  const char *secret = json_text_or(access, "secret", NULL);
+  return text_is_name(json_text(access, "id")) && secret != NULL && strlen(secret) < ACCESS_SECRET_SIZE;
+}
+
 static bool is_id(const char *text) { return text_is_name(text) && text_consists_of(text, LETTERS DIGITS "._-"); }
 
 struct record *record_parse(const struct buffer *text) {
@@ -32,7 +53,7 @@ struct record *record_parse(const struct buffer *text) {
   record->id = json_text(fields, "licenseId");
   const char *key_id = json_text(fields, "keyId");
   record->is_hosted = json_is(fields, "kind", "hosted");
-  bool has_shape = record->is_hosted ? hosted_record_has_shape(fields) : json_has_shape(fields, shape) && is_id(key_id);
+  bool has_shape = record->is_hosted ? has_hosted_shape(fields) : json_has_shape(fields, shape) && is_id(key_id);
   if (!has_shape || !is_id(record->id) || strlen(json_text(fields, "token")) > TOKEN_CHARS_MAX) {
     records_free(record);
     return NULL;

@@ -5,6 +5,9 @@
 #include "local/site.h"
 #include "local/sources.h"
 
+/** What the name of a hosted record's file begins with. Products up to 0.6.0 read no such file. */
+#define HOSTED_PREFIX "hosted-"
+
 struct attempts;
 
 struct record {

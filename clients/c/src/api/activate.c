@@ -3,6 +3,10 @@
 #include "activation/record_files.h"
 #include "activation/service.h"
 #include "api/hosted_keys.h"
+#include "api/perform.h"
+#include "api/poster.h"
+#include "api/refresh_request.h"
+#include "api/refresher.h"
 #include "base/failure.h"
 #include "json/write.h"
 
@@ -69,7 +73,7 @@ static bool activate(lic_client *client, void *argument, lic_error *error) {
   struct exchange exchange = {
       .path = "/v1/activate", .canceller = call->canceller, .repeats = REPEATS_AFTER_INTERRUPTION};
   bool is_answered = post_key(client, call->key, &exchange, error);
-  struct record *record = is_answered ? refresher_accept(client, &exchange.answer, NULL, error) : NULL;
+  struct record *record = is_answered ? refresh_request_accept(client, &exchange.answer, NULL, error) : NULL;
   refresher_review(client);
   hosted_keys_read(client, NULL);
   buffer_free(&exchange.body);

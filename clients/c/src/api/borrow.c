@@ -4,8 +4,11 @@
 #include "api/arguments.h"
 #include "api/borrow_file.h"
 #include "api/borrowing.h"
+#include "api/disk.h"
 #include "api/order.h"
+#include "api/perform.h"
 #include "api/seat.h"
+#include "api/seat_handle.h"
 #include "api/waiting.h"
 #include "base/failure.h"
 

@@ -3,7 +3,7 @@
 #ifndef LIC_API_BORROW_CLOCK_H
 #define LIC_API_BORROW_CLOCK_H
 
-#include "api/borrowing.h"
+#include "api/borrow_operation.h"
 
 /** Asks for the time, only to learn that a server can be reached. */
 bool borrow_clock_reach_server(const struct borrowing *borrowing);

@@ -5,8 +5,9 @@
 
 #include "api/borrow_clock.h"
 #include "api/borrow_file.h"
+#include "api/borrowed.h"
 #include "api/lender.h"
-#include "api/seat.h"
+#include "api/seat_step.h"
 #include "api/waiting.h"
 #include "base/failure.h"
 #include "json/write.h"

@@ -5,23 +5,7 @@
 
 #include <stdbool.h>
 
-#include "api/client.h"
-
-/** One operation on one file. The caller holds the client's lock for borrowing. */
-struct borrowing {
-  lic_client *client;
-  /** NULL until lender.c has chosen the servers for a step. */
-  struct triad *triad;
-  const char *path;
-  /** All zeros for a return. */
-  lic_request request;
-  struct wanted wanted;
-  /** Of a new borrow: receives the difference to the servers' clock, if that is worth a report. */
-  int64_t *clock_ahead_ms;
-  /** Of a new borrow: receives the servers that refuse to take the file's earlier borrow back. */
-  struct triad **refuser;
-  lic_error *error;
-};
+#include "api/borrow_operation.h"
 
 bool borrowing_take(const struct borrowing *borrowing);
 

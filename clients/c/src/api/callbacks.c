@@ -6,20 +6,8 @@
 /** For this long after a block, checkins and the closing wait until `on_change` is told of the losses. */
 enum { LOSS_WAIT_MS = 1000 };
 
-static bool has_change(const lic_seat *seat) {
-  if (seat->on_change == NULL) return false;
-  if (seat->owes_loss) return true;
-  lic_state state = (lic_state)atomic_get(&seat->state);
-  // The product may have seen the loss after the last step, so the clocks are read again.
-  return state != LIC_LOST && (seat->announced != state || (atomic_get(&seat->was_seen_lost) && lic_holds(seat)));
-}
-
-void callbacks_note_change(const lic_seat *seat) {
-  if (!seat->is_checked_in && has_change(seat)) seat->client->callbacks.is_due = true;
-}
-
 static lic_seat *first_changed(lic_seat *seat) {
-  while (seat != NULL && !has_change(seat)) seat = seat->next;
+  while (seat != NULL && !seat_has_change(seat)) seat = seat->next;
   return seat;
 }
 

@@ -5,23 +5,6 @@
 #include <stdbool.h>
 
 #include "lic.h"
-#include "system/system.h"
-
-/** Guarded by the client's lock. */
-struct callbacks {
-  /** Started for the first request that has `on_change`. */
-  struct thread thread;
-  bool has_thread;
-  /** The seat whose `on_change` is running, without the lock. */
-  const lic_seat *changing;
-  /** Where the search for changes continues. The checkin of that seat moves it on. */
-  lic_seat *resume_at;
-  /** Some seat may have a change to announce. */
-  bool is_due;
-};
-
-/** With the lock: follows each update of a seat's state. */
-void callbacks_note_change(const lic_seat *seat);
 
 /** Starts the thread unless it runs, or the client is closed. */
 bool callbacks_start(lic_client *client, lic_error *error);

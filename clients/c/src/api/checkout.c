@@ -2,8 +2,11 @@
 #include <stdlib.h>
 
 #include "api/arguments.h"
+#include "api/disk.h"
 #include "api/order.h"
+#include "api/perform.h"
 #include "api/seat.h"
+#include "api/seat_handle.h"
 #include "api/transaction.h"
 #include "api/waiting.h"
 #include "base/failure.h"
@@ -153,6 +156,7 @@ static bool ask_source(void *context, struct attempt *attempt) {
   if (attempt->triad != NULL) return ask_servers(checkout, attempt->triad, &attempt->error);
   note_wait(checkout);
   struct local_request request = {checkout->call, checkout->seats, checkout->first.canceller};
+  if (!disk_start(checkout->client, &attempt->error)) return false;
   if (!transaction_run(checkout->client, attempt->local, &request, &attempt->error)) return false;
   failure_clear(&attempt->error);
   return true;

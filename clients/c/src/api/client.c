@@ -2,12 +2,6 @@
 
 #include <stdlib.h>
 
-#include "api/arguments.h"
-#include "api/hosted_keys.h"
-#include "base/failure.h"
-
-const char *lic_version(void) { return LIC_VERSION; }
-
 void client_retain(lic_client *client) { atomic_add(&client->references, 1); }
 
 void client_release(lic_client *client) {
@@ -92,6 +86,12 @@ void client_wake_waiters(const lic_client *client) {
   }
 }
 
+bool client_is_in_use(const lic_client *client) {
+  const lic_seat *seat = client->seats;
+  while (seat != NULL && atomic_get(&seat->state) == LIC_ENDED) seat = seat->next;
+  return !client->is_closed && (client->refresher.call_count > 0 || seat != NULL);
+}
+
 struct release_wait {
   client_condition *condition;
   const void *subject;
@@ -119,34 +119,4 @@ int library_enter(void) { return thread_defer_cancellation(); }
 void library_leave(int entry) {
   crypto_leave_thread();
   thread_restore_cancellation(entry);
-}
-
-static bool may_wait(lic_client *client, lic_error *error) {
-  if (client == NULL) return fail_argument(error, "client", "must not be NULL");
-  if (client_is_forked(client)) {
-    return fail(error, "FORKED", "This client belongs to the parent process. Open a new one after a fork.");
-  }
-  monitor_lock(&client->monitor);
-  bool is_callback = callbacks_are_calling(client);
-  monitor_unlock(&client->monitor);
-  return !is_callback || fail_argument(error, "on_change", "must not wait for the servers");
-}
-
-lic_status client_perform(lic_client *client, client_action *action, void *argument, lic_error *error) {
-  lic_error own;
-  if (error == NULL) error = &own;
-  if (may_wait(client, error)) {
-    int entry = library_enter();
-    client_retain(client);
-    monitor_lock(&client->monitor);
-    client->refresher.call_count++;
-    monitor_unlock(&client->monitor);
-    if (action(client, argument, error)) failure_clear(error);
-    client_lock(client);
-    client->refresher.call_count--;
-    refresher_settle_and_unlock(client);
-    client_release(client);
-    library_leave(entry);
-  }
-  return error->status;
 }

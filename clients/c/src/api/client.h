@@ -5,12 +5,14 @@
 #include <stdbool.h>
 
 #include "activation/activations.h"
-#include "api/callbacks.h"
-#include "api/disk.h"
-#include "api/health.h"
-#include "api/poster.h"
-#include "api/refresher.h"
-#include "api/triad.h"
+#include "api/callback_state.h"
+#include "api/disk_state.h"
+#include "api/health_state.h"
+#include "api/hosted_key.h"
+#include "api/poster_state.h"
+#include "api/refresh_state.h"
+#include "api/seat_state.h"
+#include "api/triad_state.h"
 #include "local/site.h"
 #include "local/sources.h"
 #include "system/system.h"
@@ -23,15 +25,6 @@ enum {
 };
 
 struct waiter;
-
-/** The keys for hosted seats, which hosted_keys.c keeps. */
-struct hosted_keys {
-  struct hosted_key *first;
-  /** Counts the readings of their records. */
-  uint64_t readings;
-  /** The key in the vendor's variable, or nothing. It never changes. */
-  struct buffer variable;
-};
 
 struct lic_client {
   /** One for the product until lic_close(), and one for each seat, canceller, pending function and further thread. */
@@ -107,23 +100,11 @@ void client_wake_waiters(const lic_client *client);
 /** Like client_await(), for as long as a checkin or the closing waits for the servers. */
 void client_await_release(lic_client *client, client_condition *condition, const void *subject);
 
-/** With the lock: ends all seats and calls, and has the goodbye sent. */
-void client_begin_closing(lic_client *client);
+/** With the lock: whether there is a call or a seat, without which no request to the service runs. */
+bool client_is_in_use(const lic_client *client);
 
 /** Enclose each public function that takes a lock. The result of the first is the argument of the second. */
 int library_enter(void);
 void library_leave(int entry);
-
-/** The work of a public function that may wait for the servers. */
-typedef bool client_action(lic_client *client, void *argument, lic_error *error);
-
-/** Runs an action if this process and this thread may, and keeps the client alive meanwhile. `error` may be NULL. */
-lic_status client_perform(lic_client *client, client_action *action, void *argument, lic_error *error);
-
-/** With the lock: decides what is due, and shows the result to the product. */
-void client_step(lic_client *client);
-
-/** The function of the client's thread. */
-void client_run_loop(void *argument);
 
 #endif

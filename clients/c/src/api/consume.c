@@ -1,6 +1,7 @@
 // Uses up units of a metered feature, which only servers count.
 #include "api/arguments.h"
 #include "api/order.h"
+#include "api/perform.h"
 #include "api/waiting.h"
 
 struct consume {

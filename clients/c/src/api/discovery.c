@@ -5,6 +5,7 @@
 #include "api/client.h"
 #include "api/hosted_keys.h"
 #include "api/transaction.h"
+#include "api/triad.h"
 #include "base/failure.h"
 #include "local/license_files.h"
 #include "system/files.h"

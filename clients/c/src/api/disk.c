@@ -1,46 +1,10 @@
 #include "api/disk.h"
-#include "api/seat.h"
+#include "api/borrowed.h"
+#include "api/disk_queue.h"
+#include "api/refresher.h"
 #include "api/transaction.h"
+#include "api/worker.h"
 #include "base/failure.h"
-
-bool disk_init(struct disk *disk, const char *license_store, lic_error *error) {
-  return store_roots_init(&disk->roots, license_store) || fail_without_memory(error);
-}
-
-void disk_free(struct disk *disk) {
-  store_roots_free(&disk->roots);
-  local_holders_free(disk->holders);
-  borrow_marks_free(disk->marks);
-}
-
-/** The holder that has waited longest, so that a slow disk starves none. */
-static struct local_holder *first_due(const lic_client *client) {
-  struct local_holder *first = client->disk.holders;
-  for (struct local_holder *holder = first; holder != NULL; holder = holder->next) {
-    if (holder->due_ms < first->due_ms) first = holder;
-  }
-  return first != NULL && first->due_ms <= client->clock.now.monotonic_ms ? first : NULL;
-}
-
-static bool has_work(const lic_client *client) {
-  return client->disk.marks != NULL || first_due(client) != NULL ||
-         client->refresher.due_ms <= client->clock.now.monotonic_ms;
-}
-
-bool disk_is_idle(const lic_client *client, const void *unused) {
-  (void)unused;
-  if (client->is_stopping || client->disk.is_stalled) return true;
-  for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
-    if (holder->is_busy) return false;
-  }
-  return !client->disk.writer.is_working && !has_work(client);
-}
-
-void disk_await(lic_client *client) {
-  client_wake_waiters(client);
-  client_await(client, disk_is_idle, NULL, client->clock.now.monotonic_ms + RELEASE_WAIT_MS);
-  client->disk.is_stalled = client->disk.writer.is_working;
-}
 
 /** Also ends the seats of a borrow that another process has returned. */
 static void save_mark(lic_client *client, const struct borrow_mark *mark) {
@@ -58,7 +22,7 @@ static void save_mark(lic_client *client, const struct borrow_mark *mark) {
 
 void disk_work(lic_client *client) {
   struct borrow_mark *marks = client->disk.marks;
-  struct local_holder *holder = first_due(client);
+  struct local_holder *holder = disk_first_due(client);
   lic_error error;
   client->disk.marks = NULL;
   monitor_unlock(&client->monitor);
@@ -73,7 +37,7 @@ void disk_work(lic_client *client) {
 }
 
 bool disk_start(lic_client *client, lic_error *error) {
-  return worker_start(&client->disk.writer, client, (struct job){has_work, disk_work}, error);
+  return worker_start(&client->disk.writer, client, (struct job){disk_has_work, disk_work}, error);
 }
 
 void disk_stop(lic_client *client) {

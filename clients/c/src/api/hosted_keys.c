@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "activation/hosted_record.h"
+#include "api/triad.h"
 #include "base/failure.h"
 #include "local/attempts.h"
 #include "system/machine.h"
@@ -44,14 +45,6 @@ bool hosted_keys_init(lic_client *client, lic_error *error) {
   bool has_memory = !value.has_failed && !client->hosted.variable.has_failed && (length == 0 || key != NULL);
   buffer_free(&value);
   return has_memory || fail_without_memory(error);
-}
-
-void hosted_keys_free(struct hosted_keys *keys) {
-  for (struct hosted_key *next = NULL; keys->first != NULL; keys->first = next) {
-    next = keys->first->next;
-    free(keys->first);
-  }
-  buffer_free(&keys->variable);
 }
 
 bool hosted_key_adopt(lic_client *client, struct hosted_key *key, const struct record *record) {

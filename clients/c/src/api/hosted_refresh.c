@@ -3,6 +3,9 @@
 #include "activation/hosted_record.h"
 #include "activation/refresh_claim.h"
 #include "activation/service.h"
+#include "api/poster.h"
+#include "api/refresh_request.h"
+#include "api/worker.h"
 #include "base/failure.h"
 #include "json/write.h"
 
@@ -21,7 +24,7 @@ bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->cause !=
 
 /** Returns whether the key's thread will see the cause. */
 static bool queue(lic_client *client, struct hosted_key *key, enum hosted_cause cause) {
-  if (!key->worker.has_thread || !refresher_is_in_use(client)) return false;
+  if (!key->worker.has_thread || !client_is_in_use(client)) return false;
   if (cause > key->cause) key->cause = cause;
   client_wake_waiters(client);
   return true;
@@ -151,7 +154,7 @@ static void read_result(lic_client *client, struct hosted_key *key) {
 /** Releases the lock meanwhile. Returns whether it has made a request. */
 static bool refresh_activation(lic_client *client, struct hosted_key *key, enum hosted_cause cause) {
   bool is_outdated = cause != HOSTED_DUE;
-  struct refresh_claim claim = {.activations = &client->activations, .pause = refresher_pause};
+  struct refresh_claim claim = {.activations = &client->activations, .pause = refresh_request_pause};
   claim.context = &key->canceller;
   claim.at_ms = client->clock.now.wall_ms;
   claim.is_outdated = is_outdated;
@@ -165,7 +168,7 @@ static bool refresh_activation(lic_client *client, struct hosted_key *key, enum 
   struct record *records = activations_read_hosted(&client->activations);
   const struct record *record = claim.record = records_find(records, key->id);
   bool is_taken = record != NULL && (is_outdated || record_is_due(record, claim.at_ms)) && refresh_claim_take(&claim);
-  if (is_taken) refresher_request(client, &claim, &key->canceller, &ignored);
+  if (is_taken) refresh_request_send(client, &claim, &key->canceller, &ignored);
   if (!is_taken && is_outdated && record != NULL) await_other_process(&claim);
   records_free(records);
   read_result(client, key);

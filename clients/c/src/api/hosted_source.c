@@ -4,6 +4,8 @@
 
 #include "activation/hosted_record.h"
 #include "api/hosted_refresh.h"
+#include "api/triad.h"
+#include "api/waiting.h"
 #include "base/failure.h"
 
 bool hosted_source_recall(lic_client *client, struct attempt *attempt) {
@@ -52,22 +54,22 @@ static bool fail_without_servers(const struct hosted_key *key, lic_error *error)
   return false;
 }
 
-bool hosted_source_prepare(const struct order *order, struct attempt *attempt) {
-  lic_client *client = order->client;
+bool hosted_source_prepare(const struct hosted_call *call, struct attempt *attempt) {
+  lic_client *client = call->client;
   struct hosted_key *key = attempt->key;
   attempt->triad = NULL;
   if (!hosted_refresh_start(client, key, &attempt->error)) return false;
   client_lock(client);
-  struct key_wait wait = {key, order->canceller};
+  struct key_wait wait = {key, call->canceller};
   if (!key->has_record) {
     // The polls of a waiting checkout make no request.
-    if (!order->is_repeated) hosted_refresh_due(client, key);
+    if (!call->is_repeated) hosted_refresh_due(client, key);
     client_await(client, is_wait_over, &wait, NEVER_MS);
-  } else if (client->clock.now.wall_ms >= key->refresh_at_ms && !order->is_repeated) {
+  } else if (client->clock.now.wall_ms >= key->refresh_at_ms && !call->is_repeated) {
     hosted_refresh_due(client, key);
-    client_await(client, is_wait_over, &wait, lesser(key->awaited_until_ms, order->due_wait_until_ms));
+    client_await(client, is_wait_over, &wait, lesser(key->awaited_until_ms, call->due_wait_until_ms));
   }
-  if (waiting_may_continue(client, order->canceller, &attempt->error)) {
+  if (waiting_may_continue(client, call->canceller, &attempt->error)) {
     attempt->triad = key->triad;
     attempt->edition = key->edition;
     attempt->asked_ms = client->clock.now.monotonic_ms;
@@ -128,12 +130,12 @@ static void explain(const lic_client *client, struct attempt *attempt) {
        text_equal(strrchr(states, '.'), ".") ? "" : ".", key->name);
 }
 
-void hosted_source_conclude(const struct order *order, struct attempt *attempt) {
-  lic_client *client = order->client;
+void hosted_source_conclude(const struct hosted_call *call, struct attempt *attempt) {
+  lic_client *client = call->client;
   client_lock(client);
   attempt->awaits_refresh = failure_is(&attempt->error, "NO_SERVER");
   // The polls of a waiting checkout make no request.
-  if (attempt->awaits_refresh && !order->is_repeated) {
+  if (attempt->awaits_refresh && !call->is_repeated) {
     if (was_refused(attempt)) {
       hosted_refresh_refused(client, attempt->key);
     } else {
@@ -146,11 +148,11 @@ void hosted_source_conclude(const struct order *order, struct attempt *attempt) 
   monitor_unlock(&client->monitor);
 }
 
-void hosted_source_await(const struct order *order, struct attempt *attempt, int64_t until_ms) {
-  lic_client *client = order->client;
+void hosted_source_await(const struct hosted_call *call, struct attempt *attempt, int64_t until_ms) {
+  lic_client *client = call->client;
   client_lock(client);
-  client_await(client, is_wait_over, &(struct key_wait){attempt->key, order->canceller}, until_ms);
-  if (waiting_may_continue(client, order->canceller, &attempt->error)) explain(client, attempt);
+  client_await(client, is_wait_over, &(struct key_wait){attempt->key, call->canceller}, until_ms);
+  if (waiting_may_continue(client, call->canceller, &attempt->error)) explain(client, attempt);
   if (attempt->edition == attempt->key->edition) remember(client, attempt);
   monitor_unlock(&client->monitor);
 }

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "api/client.h"
+#include "api/perform.h"
 #include "base/failure.h"
 #include "local/license_files.h"
 #include "system/files.h"

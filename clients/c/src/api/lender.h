@@ -2,7 +2,7 @@
 #ifndef LIC_API_LENDER_H
 #define LIC_API_LENDER_H
 
-#include "api/borrowing.h"
+#include "api/borrow_operation.h"
 
 /** Works at the borrowing's `triad`. */
 typedef bool lender_step(const struct borrowing *borrowing, const void *subject);

@@ -1,5 +1,6 @@
 #include "api/local_seats.h"
 #include "api/retake.h"
+#include "api/seat_step.h"
 #include "base/failure.h"
 
 enum { LEASE_MS = 60000 };
@@ -77,7 +78,7 @@ void local_seats_plan(struct local_seats *seats, bool is_listed) {
     seat->planned_end = holding_has_ended(holding) ? NULL : keep(&seats->tally, &holding->offer, is_listed);
   }
   for (lic_seat *seat = oldest; seat != NULL && !seats->tally.time.is_set_back; seat = seat->next) {
-    if (seat->holder == seats->holder && retake_is_wanted(seat)) take_again(seats, seat);
+    if (seat->holder == seats->holder && seat_wants_retake(seat)) take_again(seats, seat);
   }
   seats->client->seats = reverse(oldest);
 }
@@ -97,7 +98,7 @@ void local_seats_confirm(const struct local_seats *seats) {
     } else {
       if (text_equal(seat->planned_end, "expired") && !awaits_file(seats)) seat->retakes = false;
       holding_end(seat->holding, seat->planned_end, NULL);
-      if (retake_is_wanted(seat)) seats->holder->due_ms = LONG_AGO_MS;
+      if (seat_wants_retake(seat)) seats->holder->due_ms = LONG_AGO_MS;
     }
   }
   for (lic_seat *seat = seats->client->seats; seat != NULL; seat = seat->next) seat_step(seat);

@@ -3,8 +3,15 @@
 #ifndef LIC_API_LOCAL_SEATS_H
 #define LIC_API_LOCAL_SEATS_H
 
-#include "api/transaction.h"
+#include "api/client.h"
 #include "license/local_tally.h"
+
+/** The seats are opened if all items of the call are granted. */
+struct local_request {
+  const struct call *call;
+  lic_seat **seats;
+  const lic_canceller *canceller;
+};
 
 struct local_seats {
   lic_client *client;

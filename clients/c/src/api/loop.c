@@ -1,7 +1,11 @@
-// The client's thread. It holds the lock except while it sleeps, and never calls the product.
+#include "api/loop.h"
+
 #include "api/client.h"
 #include "api/hosted_refresh.h"
+#include "api/refresher.h"
 #include "api/seat.h"
+#include "api/seat_step.h"
+#include "api/triad.h"
 
 enum {
   /** The pause between full steps grows with their cost. With fewer grants and queued calls, each step is full. */

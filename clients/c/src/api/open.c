@@ -1,14 +1,24 @@
-// Opens and closes a client.
+#include "api/open.h"
+
 #include <stdlib.h>
 
 #include "api/arguments.h"
+#include "api/callbacks.h"
 #include "api/discovery.h"
+#include "api/disk.h"
+#include "api/disk_queue.h"
 #include "api/hosted_keys.h"
 #include "api/log_writer.h"
-#include "api/seat.h"
+#include "api/loop.h"
+#include "api/poster.h"
+#include "api/refresher.h"
+#include "api/seat_step.h"
+#include "api/worker.h"
 #include "base/failure.h"
 
 enum { TIMEOUT_MS_DEFAULT = 10000 };
+
+const char *lic_version(void) { return LIC_VERSION; }
 
 /** Logs the license files. A broken setting is fatal if it is meant for this product, and no source comes before it. */
 static bool check_sources(lic_client *client, lic_error *error) {

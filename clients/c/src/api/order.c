@@ -5,6 +5,7 @@
 #include "api/discovery.h"
 #include "api/hosted_refresh.h"
 #include "api/hosted_source.h"
+#include "api/refresh_wait.h"
 #include "api/transaction.h"
 #include "base/failure.h"
 
@@ -41,11 +42,16 @@ static bool ask_usable(const struct order *order, struct attempt *attempt) {
   return is_final;
 }
 
+static struct hosted_call hosted_call_of(const struct order *order) {
+  return (struct hosted_call){order->client, order->canceller, order->is_repeated, order->due_wait_until_ms};
+}
+
 static bool ask_hosted(const struct order *order, struct attempt *attempt) {
+  struct hosted_call call = hosted_call_of(order);
   attempt->awaits_refresh = false;
-  if (!hosted_source_prepare(order, attempt)) return attempt->error.status == LIC_CANCELLED;
+  if (!hosted_source_prepare(&call, attempt)) return attempt->error.status == LIC_CANCELLED;
   bool is_final = ask_usable(order, attempt);
-  hosted_source_conclude(order, attempt);
+  hosted_source_conclude(&call, attempt);
   return is_final;
 }
 
@@ -129,14 +135,15 @@ static const struct attempt *ask_refreshed(const struct order *order, const stru
   if (attempts_have(attempts, attempt_has_succeeded) || !attempts_have(attempts, awaits_refresh)) return last;
   if (last != NULL && !last->awaits_refresh) return last;
   if (order->has_borrow != NULL && attempts_allow_borrow(attempts) && order->has_borrow(order->context)) return last;
+  struct hosted_call call = hosted_call_of(order);
   int64_t until_ms = system_now().monotonic_ms + REFRESH_WAIT_MS;
   for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
     if (!one->awaits_refresh || (last != NULL && one != last)) continue;
-    hosted_source_await(order, one, until_ms);
+    hosted_source_await(&call, one, until_ms);
     if (one->error.status == LIC_CANCELLED) return one;
     if (!hosted_source_has_changed(order->client, one)) continue;
     bool is_final = ask(order, one);
-    if (one->awaits_refresh) hosted_source_await(order, one, until_ms);
+    if (one->awaits_refresh) hosted_source_await(&call, one, until_ms);
     if (is_final || one->error.status == LIC_CANCELLED) return one;
   }
   // The license at the new addresses may have turned out to lack the feature.
@@ -173,11 +180,11 @@ static bool run(struct order *order, lic_error *error) {
 bool order_run(struct order *order, lic_error *error) {
   if (!order->refreshes) return run(order, error);
   order->refreshes = false;
-  struct refresher_call call = refresher_await_due(order->client, order->canceller);
+  struct refresher_call call = refresh_wait_for_due(order->client, order->canceller);
   if (run(order, error)) return true;
   if (error->status == LIC_CANCELLED || order->needs_servers) return false;
-  if (refresher_await_denied(order->client, &call, &order->attempts, error) && run(order, error)) return true;
-  return error->status != LIC_CANCELLED && refresher_await_lacking(order->client, &call, &order->attempts, error) &&
+  if (refresh_wait_for_denied(order->client, &call, &order->attempts, error) && run(order, error)) return true;
+  return error->status != LIC_CANCELLED && refresh_wait_for_lacking(order->client, &call, &order->attempts, error) &&
          run(order, error);
 }
 

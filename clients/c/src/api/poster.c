@@ -20,29 +20,6 @@ struct leg {
   char cause[320];
 };
 
-struct posting {
-  /** It is the first member, so the product's pointer is that of the posting. */
-  lic_post post;
-  lic_client *client;
-  struct buffer url;
-  struct buffer body;
-  struct proxy proxy;
-  struct buffer proxy_url;
-  /** The caller has stopped waiting, and reads the posting no more. */
-  struct atomic is_abandoned;
-
-  // Only the function writes these, until it has returned.
-  struct buffer answer;
-  char cause[SENTENCE_SIZE];
-  struct post_outcome outcome;
-
-  // Guarded by the client's lock.
-  struct posting *next;
-  const lic_canceller *canceller;
-  struct thread thread;
-  bool has_returned;
-};
-
 int lic_post_is_cancelled(const lic_post *post) {
   return post == NULL || atomic_get(&((const struct posting *)(const void *)post)->is_abandoned) != 0;
 }
@@ -96,22 +73,6 @@ bool poster_init(struct poster *poster, const lic_options *options, lic_error *e
   return route_read_variables(proxies, machine_is_privileged() ? NULL : system_variable) || fail_without_memory(error);
 }
 
-static void free_postings(struct posting *first) {
-  for (struct posting *next = NULL; first != NULL; first = next) {
-    next = first->next;
-    buffer_free(&first->url);
-    buffer_free(&first->body);
-    buffer_free(&first->proxy_url);
-    buffer_free(&first->answer);
-    free(first);
-  }
-}
-
-void poster_free(struct poster *poster) {
-  free_postings(poster->postings);
-  buffer_free(&poster->proxies.exempt);
-}
-
 static void run(void *argument) {
   struct posting *posting = argument;
   lic_client *client = posting->client;
@@ -147,7 +108,7 @@ void poster_reap_and_unlock(lic_client *client, bool stops) {
   if (stops) client->poster.is_stopped = true;
   monitor_unlock(&client->monitor);
   for (struct posting *posting = ended; posting != NULL; posting = posting->next) thread_join(&posting->thread);
-  free_postings(ended);
+  postings_free(ended);
 }
 
 /** With the lock. Returns NULL after a failure. */
@@ -168,7 +129,7 @@ static struct posting *start(lic_client *client, const struct exchange *exchange
   posting->post = (lic_post){sizeof(lic_post), posting->url.bytes, posting->body.bytes, proxy_url, timeout_ms};
   if (exchange->body.has_failed || posting->url.has_failed || posting->body.has_failed ||
       posting->proxy_url.has_failed || !thread_start(&posting->thread, run, posting)) {
-    free_postings(posting);
+    postings_free(posting);
     return NULL;
   }
   client_retain(client);

@@ -3,31 +3,7 @@
 #ifndef LIC_API_POSTER_H
 #define LIC_API_POSTER_H
 
-#include "activation/repeats.h"
-#include "activation/route.h"
-
-struct posting;
-
-struct poster {
-  // These never change once the client is open.
-  struct address service;
-  struct proxy_settings proxies;
-  /** NULL if the product has no activation. */
-  lic_post_function *post;
-  void *context;
-  void (*free_context)(void *context);
-
-  // Guarded by the client's lock.
-  struct posting *postings;
-  /** How many calls of `post` have not returned. */
-  size_t running_count;
-  /** How many exchanges the service has answered, if only with a refusal. */
-  uint64_t answer_count;
-  /** When a request was last cancelled, monotonic. */
-  int64_t cancelled_ms;
-  /** The closing has passed, so the last call frees the context. */
-  bool is_stopped;
-};
+#include "api/poster_state.h"
 
 /** A request to the service. */
 struct exchange {
@@ -44,7 +20,6 @@ struct exchange {
 
 /** Leaves `free_context` unset, since a failed lic_open() frees nothing. Call poster_free() in either case. */
 bool poster_init(struct poster *poster, const lic_options *options, lic_error *error);
-void poster_free(struct poster *poster);
 
 /** Without the lock: posts and frees the body, and waits for the answer. Repeats begin within the client's timeout. */
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error);

@@ -5,13 +5,6 @@
 
 enum { RETRY_AFTER_MS = 10000 };
 
-bool retake_is_wanted(const lic_seat *seat) {
-  if (!seat->retakes) return false;
-  // An expired local seat keeps `retakes` only if it is that of a spent activation.
-  return holding_ended_by_accident(seat->holding) ||
-         (seat->local != NULL && text_equal(seat->holding->end_reason, "expired"));
-}
-
 struct wanted retake_wanted(const lic_seat *seat) {
   struct wanted wanted = seat->holding->wanted;
   wanted.count = wanted.count_min = seat->count;
@@ -54,7 +47,7 @@ static void begin(lic_seat *seat) {
 
 void retake_step(lic_seat *seat) {
   struct clock *clock = &seat->client->clock;
-  if (seat->local != NULL || !retake_is_wanted(seat)) return;
+  if (seat->local != NULL || !seat_wants_retake(seat)) return;
   if (seat->retake == NULL ? !clock_reached(clock, seat->retake_at_ms) : !seat->retake->has_result) return;
   if (seat->retake == NULL) {
     begin(seat);
@@ -70,6 +63,6 @@ void retake_stop(lic_seat *seat) {
     calls_abandon(&seat->triad->engine.calls, seat->retake);
   }
   if (seat->retake != NULL) take_result(seat);
-  if (retake_is_wanted(seat)) text_copy(seat->holding->end_reason, REASON_SIZE, "checkedIn");
+  if (seat_wants_retake(seat)) text_copy(seat->holding->end_reason, REASON_SIZE, "checkedIn");
   seat->retakes = false;
 }

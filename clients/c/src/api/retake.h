@@ -4,9 +4,6 @@
 
 #include "api/seat.h"
 
-/** Whether the seat's grant has ended, and the seat counts as lost until it has another. */
-bool retake_is_wanted(const lic_seat *seat);
-
 struct wanted retake_wanted(const lic_seat *seat);
 
 /** Some denials end the seat. */

@@ -2,20 +2,17 @@
 
 #include <stdlib.h>
 
-#include "api/retake.h"
-#include "base/failure.h"
+bool seat_has_change(const lic_seat *seat) {
+  if (seat->on_change == NULL) return false;
+  if (seat->owes_loss) return true;
+  lic_state state = (lic_state)atomic_get(&seat->state);
+  // The product may have seen the loss after the last step, so the clocks are read again.
+  return state != LIC_LOST && (seat->announced != state || (atomic_get(&seat->was_seen_lost) && lic_holds(seat)));
+}
 
-lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *error) {
-  if (request->on_change != NULL && !callbacks_start(client, error)) return NULL;
-  lic_seat *seat = calloc(1, sizeof *seat);
-  if (seat == NULL) {
-    fail_without_memory(error);
-    return NULL;
-  }
-  seat->on_change = request->on_change;
-  seat->context = request->context;
-  atomic_set(&seat->active_at_ms, LONG_AGO_MS);
-  return seat;
+/** Follows each update of the state. */
+static void note_change(const lic_seat *seat) {
+  if (!seat->is_checked_in && seat_has_change(seat)) seat->client->callbacks.is_due = true;
 }
 
 static void set_state(lic_seat *seat, lic_state state) {
@@ -30,7 +27,7 @@ static void set_state(lic_seat *seat, lic_state state) {
 
 static void update_state(lic_seat *seat) {
   struct clock *clock = &seat->client->clock;
-  if (retake_is_wanted(seat)) {
+  if (seat_wants_retake(seat)) {
     set_state(seat, LIC_LOST);
     if (seat->announced != LIC_LOST) seat->owes_loss = true;
     return;
@@ -52,9 +49,9 @@ static void update_state(lic_seat *seat) {
   if (!holds && !defers_loss && seat->announced != LIC_LOST) seat->owes_loss = true;
 }
 
-static void publish(lic_seat *seat) {
+void seat_publish(lic_seat *seat) {
   update_state(seat);
-  callbacks_note_change(seat);
+  note_change(seat);
 }
 
 static void open_seat(lic_seat *seat, lic_client *client) {
@@ -65,7 +62,7 @@ static void open_seat(lic_seat *seat, lic_client *client) {
   client->seats = seat;
   log_add(&client->log, "checkout of %s from %s", seat->offer->feature,
           seat->borrowed == NULL ? source_name(seat->local) : "borrow");
-  publish(seat);
+  seat_publish(seat);
 }
 
 void seat_open_granted(lic_seat *seat, lic_client *client, struct holding *holding) {
@@ -117,48 +114,11 @@ void seat_notice_loss(lic_seat *seat) {
   if (seat->client->clock.now.monotonic_ms < holding_term(seat->holding).until_monotonic_ms) return;
   set_state(seat, LIC_LOST);
   if (seat->announced != LIC_LOST) seat->owes_loss = true;
-  callbacks_note_change(seat);
+  note_change(seat);
 }
 
 void seat_report_activity(lic_seat *seat) {
   if (seat->holding != NULL) seat->holding->active_at_ms = atomic_get(&seat->active_at_ms);
-}
-
-/** A product may exit when it is told of the expiry, so the file learns it first, unless the disk stalls. */
-static bool is_recording_expiry(const lic_seat *seat) {
-  return seat->borrowed != NULL && text_equal(seat->borrowed->end_reason, "expired") &&
-         !disk_is_idle(seat->client, NULL) &&
-         !clock_reached(&seat->client->clock, seat->borrowed->marked_at_ms + RELEASE_WAIT_MS);
-}
-
-void seat_step(lic_seat *seat) {
-  retake_step(seat);
-  if (seat->borrowed != NULL) borrowed_step(seat->borrowed, &seat->client->clock, &seat->client->disk.marks);
-  if (!is_recording_expiry(seat)) publish(seat);
-}
-
-static void end_seat(lic_seat *seat) {
-  retake_stop(seat);
-  if (seat->local != NULL) seat->holder->due_ms = LONG_AGO_MS;
-  if (seat->holding != NULL) holding_end(seat->holding, "checkedIn", NULL);
-  if (seat->borrowed != NULL) borrowed_close(seat->borrowed, seat->client->clock.now, &seat->client->disk.marks);
-  publish(seat);
-}
-
-void seats_end_all(lic_client *client) {
-  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) end_seat(seat);
-}
-
-void seats_end_borrow(lic_client *client, const char *borrow_id) {
-  for (lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->borrowed != NULL && text_equal(seat->borrowed->token.id, borrow_id)) end_seat(seat);
-  }
-}
-
-static void unlist(lic_client *client, const lic_seat *seat) {
-  if (client->callbacks.resume_at == seat) client->callbacks.resume_at = seat->next;
-  *(seat->previous == NULL ? &client->seats : &seat->previous->next) = seat->next;
-  if (seat->next != NULL) seat->next->previous = seat->previous;
 }
 
 void seat_free(lic_seat *seat) {
@@ -172,58 +132,3 @@ void seat_free(lic_seat *seat) {
   free(seat);
   client_release(client);
 }
-
-static bool is_answered(const lic_client *client, const void *call) {
-  return client->is_stopping || ((const struct call *)call)->has_result;
-}
-
-static void give_back(lic_client *client, struct engine *engine, struct holding *holding, bool waits) {
-  holding->awaits_product = false;
-  engine_release(engine, holding);
-  struct call *call = waits ? calls_releasing(&engine->calls, holding->id) : NULL;
-  if (call == NULL || call->has_caller) return;
-  call->has_caller = true;
-  client_await_release(client, is_answered, call);
-  call->has_caller = false;
-}
-
-static bool is_outside_callback(const lic_client *client, const void *seat) {
-  return client->callbacks.changing != seat;
-}
-
-/** With the lock. Returns whether the caller has to free the seat. */
-static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)) {
-  lic_client *client = seat->client;
-  // A running `on_change` can't know that another thread has checked its seat in.
-  if (seat->is_checked_in) return false;
-  seat->is_checked_in = true;
-  seat->on_freed = on_freed;
-  if (waits) callbacks_await_losses(client);
-  unlist(client, seat);
-  end_seat(seat);
-  if (seat->holding != NULL) seat->holding->seat = NULL;
-  refresher_cancel_unused(client);
-  if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
-  if ((seat->local != NULL || seat->borrowed != NULL) && waits) disk_await(client);
-  if (seat->triad != NULL) give_back(client, &seat->triad->engine, seat->holding, waits);
-  seat->is_abandoned = !is_outside_callback(client, seat);
-  return !seat->is_abandoned;
-}
-
-static void check_in(lic_seat *seat, bool waits, void (*on_freed)(void *context)) {
-  if (seat == NULL || client_is_forked(seat->client)) return;
-  lic_client *client = seat->client;
-  int entry = library_enter();
-  client_retain(client);
-  client_lock(client);
-  bool is_unused = withdraw(seat, waits && !callbacks_are_calling(client), on_freed);
-  waker_wake(client->waker);
-  refresher_settle_and_unlock(client);
-  if (is_unused) seat_free(seat);
-  client_release(client);
-  library_leave(entry);
-}
-
-void lic_checkin(lic_seat *seat) { check_in(seat, true, NULL); }
-
-void lic_checkin_nowait(lic_seat *seat, void (*on_freed)(void *context)) { check_in(seat, false, on_freed); }

@@ -1,5 +1,6 @@
 // What the product reads of a seat, from any thread and without a lock.
-#include "api/seat.h"
+#include "api/borrowed.h"
+#include "api/client.h"
 #include "base/failure.h"
 
 /** No seat is a constant object, so the cast is safe. Returns whether the note is new. */

@@ -1,5 +1,4 @@
 #include "api/store_attempt.h"
-#include "api/local_seats.h"
 #include "api/waiting.h"
 #include "base/failure.h"
 #include "local/store_lock.h"

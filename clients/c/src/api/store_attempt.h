@@ -2,7 +2,7 @@
 #ifndef LIC_API_STORE_ATTEMPT_H
 #define LIC_API_STORE_ATTEMPT_H
 
-#include "api/transaction.h"
+#include "api/local_seats.h"
 
 struct transaction {
   lic_client *client;

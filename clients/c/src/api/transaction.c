@@ -1,9 +1,8 @@
 #include "api/transaction.h"
 #include <string.h>
-#include "api/retake.h"
 #include "api/store_attempt.h"
 #include "base/failure.h"
-#include "system/machine.h"
+#include "local/machine_id.h"
 
 enum { RENEW_EVERY_MS = 15000 };
 
@@ -31,7 +30,7 @@ static void end_turn(lic_client *client, struct local_holder *holder) {
   client_lock(client);
   holder->is_busy = false;
   for (const lic_seat *seat = client->seats; seat != NULL; seat = seat->next) {
-    if (seat->holder != holder || (holding_has_ended(seat->holding) && !retake_is_wanted(seat))) continue;
+    if (seat->holder != holder || (holding_has_ended(seat->holding) && !seat_wants_retake(seat))) continue;
     holder->due_ms = lesser(holder->due_ms, client->clock.now.monotonic_ms + RENEW_EVERY_MS);
   }
   client_wake_waiters(client);
@@ -90,7 +89,6 @@ static void add_host_id(lic_error *error) {
 
 bool transaction_run(lic_client *client, const struct local_source *source, const struct local_request *request,
                      lic_error *error) {
-  if (!disk_start(client, error)) return false;
   client_lock(client);
   struct local_holder *holder = local_holder_find(client->disk.holders, source);
   if (holder == NULL) holder = local_holder_add(&client->disk.holders, source);

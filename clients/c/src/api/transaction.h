@@ -4,16 +4,10 @@
 #ifndef LIC_API_TRANSACTION_H
 #define LIC_API_TRANSACTION_H
 
-#include "api/client.h"
+#include "api/local_seats.h"
 #include "local/sources.h"
 
-/** The seats are opened if all items of the call are granted. */
-struct local_request {
-  const struct call *call;
-  lic_seat **seats;
-  const lic_canceller *canceller;
-};
-
+/** Call disk_start() first, since that thread renews the seats. */
 bool transaction_run(lic_client *client, const struct local_source *source, const struct local_request *request,
                      lic_error *error);
 

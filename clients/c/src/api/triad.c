@@ -75,15 +75,6 @@ bool triad_was_reached(const struct triad *triad, int64_t since_ms) {
   return triad->engine.session.link != NULL || triad->reached_ms >= since_ms;
 }
 
-void triads_free(struct triad *first) {
-  for (struct triad *triad = first; triad != NULL; triad = first) {
-    first = triad->next;
-    engine_free(&triad->engine);
-    free(triad->network.ways.of_system);
-    free(triad);
-  }
-}
-
 void triad_step(lic_client *client, struct triad *triad) {
   const struct leader_watch *watch = &triad->engine.watch;
   bool had_leader = watch->state == LIC_HEALTH_AVAILABLE;

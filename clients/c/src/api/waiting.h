@@ -4,12 +4,8 @@
 
 #include <stdbool.h>
 
+#include "api/canceller_state.h"
 #include "api/client.h"
-
-struct lic_canceller {
-  lic_client *client;
-  struct atomic is_cancelled;
-};
 
 /** A call with the client's timeout; NULL, with an error, if there is no memory. Pass it to waiting_run() or free(). */
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error);

@@ -2,23 +2,7 @@
 #ifndef LIC_API_WORKER_H
 #define LIC_API_WORKER_H
 
-#include "lic.h"
-#include "system/system.h"
-
-/** Both functions are called with the client's lock. `work` releases it meanwhile. */
-struct job {
-  bool (*is_due)(const lic_client *client);
-  void (*work)(lic_client *client);
-};
-
-/** Guarded by the client's lock. */
-struct worker_thread {
-  struct thread thread;
-  lic_client *client;
-  struct job job;
-  bool has_thread;
-  bool is_working;
-};
+#include "api/worker_state.h"
 
 /** Starts the thread unless it runs, or the client is closed. */
 bool worker_start(struct worker_thread *worker, lic_client *client, struct job job, lic_error *error);

@@ -87,4 +87,7 @@ bool json_includes(const struct json *array, const char *text);
 /** NULL equals only NULL. */
 bool json_equal(const struct json *one, const struct json *other);
 
+/** Whether a member is missing, or null. */
+static inline bool json_is_absent(const struct json *member) { return member == NULL || member->type == JSON_NULL; }
+
 #endif

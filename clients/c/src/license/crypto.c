@@ -9,6 +9,10 @@
 #define ED25519_PREFIX "ed25519:"
 #define RSA_PREFIX "rsa:"
 
+bool crypto_start(void) { return primitive_start(); }
+
+void crypto_leave_thread(void) { primitive_leave_thread(); }
+
 static void write_hex(char *text, const unsigned char *bytes, size_t length) {
   static const char digits[] = DIGITS "abcdef";
   for (size_t i = 0; i < length; i++) {

@@ -11,7 +11,6 @@
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
-#include "license/crypto.h"
 #include "system/forks.h"
 
 #ifdef LIC_BUNDLE_OPENSSL
@@ -42,14 +41,14 @@ static bool start_openssl(void) { return OPENSSL_init_ssl(0, NULL) == 1; }
 
 #endif
 
-bool crypto_start(void) {
+bool primitive_start(void) {
   forks_block();
   bool is_started = start_openssl();
   forks_unblock();
   return is_started;
 }
 
-void crypto_leave_thread(void) {
+void primitive_leave_thread(void) {
 #ifdef LIC_BUNDLE_OPENSSL
   forks_block();
   OPENSSL_thread_stop();

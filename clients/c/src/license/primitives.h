@@ -1,4 +1,4 @@
-// What crypto.c needs from OpenSSL. primitives.c also implements crypto_start and crypto_leave_thread.
+// What crypto.c needs from OpenSSL.
 #ifndef LIC_LICENSE_PRIMITIVES_H
 #define LIC_LICENSE_PRIMITIVES_H
 
@@ -11,6 +11,9 @@ struct span {
   const unsigned char *bytes;
   size_t length;
 };
+
+bool primitive_start(void);
+void primitive_leave_thread(void);
 
 bool primitive_sha256(unsigned char digest[SHA256_BYTES], struct span message);
 

@@ -2,6 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include "base/failure.h"
+#include "license/host_id.h"
+#include "local/machine_id.h"
 #include "system/files.h"
 #include "system/machine.h"
 

@@ -2,13 +2,12 @@
 #ifndef LIC_SYSTEM_MACHINE_H
 #define LIC_SYSTEM_MACHINE_H
 
-#include "license/host_id.h"
+#include <stdbool.h>
+
+#include "system/host_facts.h"
 
 /** Free them with host_facts_free(). */
 struct host_facts machine_facts(void);
-
-/** Fails with HOST_ID_UNKNOWN and the reason, and leaves the id empty. */
-bool machine_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error);
 
 /** Adds a text that is the same for all processes that see the same process ids. */
 void machine_process_scope(struct buffer *scope);

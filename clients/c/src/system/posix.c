@@ -1,4 +1,3 @@
-#include <pwd.h>
 #include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
@@ -8,7 +7,6 @@
 #include <unistd.h>
 
 #include "base/text.h"
-#include "system/forks.h"
 #include "system/system.h"
 
 #ifdef __APPLE__
@@ -18,7 +16,7 @@
 #define CLOCK_WITH_SLEEP CLOCK_BOOTTIME
 #endif
 
-enum { WAIT_MS_MAX = 86400000, PASSWD_BYTES_MAX = 16384 };
+enum { WAIT_MS_MAX = 86400000 };
 
 static int64_t read_clock_ms(clockid_t clock) {
   struct timespec time = {0};
@@ -37,31 +35,6 @@ struct instant system_now(void) {
 void system_variable(const char *name, struct buffer *value) {
   const char *text = getenv(name);
   if (text != NULL) buffer_add_text(value, text);
-}
-
-struct user {
-  struct passwd entry;
-  char strings[PASSWD_BYTES_MAX];
-};
-
-static bool find_user(struct user *user) {
-  struct passwd *found = NULL;
-  forks_begin_lookup();
-  int error = getpwuid_r(geteuid(), &user->entry, user->strings, sizeof user->strings, &found);
-  forks_end_lookup();
-  return error == 0 && found != NULL;
-}
-
-void system_user_name(struct buffer *name) {
-  struct user user;
-  if (find_user(&user)) buffer_add_text(name, user.entry.pw_name);
-  if (name->length == 0) system_variable("USER", name);
-  if (name->length == 0) system_variable("LOGNAME", name);
-}
-
-void system_home_directory(struct buffer *path) {
-  struct user user;
-  if (find_user(&user)) buffer_add_text(path, user.entry.pw_dir);
 }
 
 void system_host_name(struct buffer *name) {

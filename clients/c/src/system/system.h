@@ -1,4 +1,4 @@
-// What the client needs from the operating system, except for sockets and files. posix.c and windows.c implement it.
+// What the client needs from the operating system, except for sockets and files. Each system has its own sources.
 #ifndef LIC_SYSTEM_SYSTEM_H
 #define LIC_SYSTEM_SYSTEM_H
 

@@ -7,6 +7,7 @@
 
 #include "api.h"
 #include "api/client.h"
+#include "api/refresher.h"
 #include "service.h"
 
 enum { THREADS = 3, ROUNDS = 4 };

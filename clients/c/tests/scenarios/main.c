@@ -2,6 +2,10 @@
 // writes a file into the working directory.
 #include <string.h>
 
+#include "api/callbacks.h"
+#include "api/disk.h"
+#include "api/disk_queue.h"
+#include "api/loop.h"
 #include "fields.h"
 #include "scenarios.h"
 #include "system/files.h"

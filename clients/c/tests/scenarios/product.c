@@ -1,6 +1,9 @@
 // The product's calls. Those that would block are split into their beginning and their result.
 #include "api/about.h"
 #include "api/arguments.h"
+#include "api/callbacks.h"
+#include "api/open.h"
+#include "api/seat_handle.h"
 #include "api/waiting.h"
 #include "scenarios.h"
 

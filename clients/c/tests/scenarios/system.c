@@ -1,4 +1,5 @@
 // The linker's --wrap puts these in place of the library's functions.
+#include "api/callbacks.h"
 #include "scenarios.h"
 
 struct instant __wrap_system_now(void) {

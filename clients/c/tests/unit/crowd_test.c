@@ -1,7 +1,9 @@
 // A client with thousands of seats or queued calls, whose brief steps skip what has not changed.
 #include <string.h>
 
+#include "api/loop.h"
 #include "api/seat.h"
+#include "api/triad.h"
 #include "check.h"
 #include "frames.h"
 #include "unit.h"

@@ -1,9 +1,8 @@
-// The health of a client, which is the best of its sources' (clients/README.md, Watching the servers). Files may come
-// and go, so a thread checks the sources again and again.
-#ifndef LIC_API_HEALTH_H
-#define LIC_API_HEALTH_H
+// The results and the schedule of the checks of a client's sources. health.c makes them.
+#ifndef LIC_API_HEALTH_STATE_H
+#define LIC_API_HEALTH_STATE_H
 
-#include "api/worker.h"
+#include "api/worker_state.h"
 
 /** Guarded by the client's lock. */
 struct health {

@@ -1,5 +1,8 @@
-#include "system/machine.h"
+#include "local/machine_id.h"
+
 #include "base/failure.h"
+#include "license/host_id.h"
+#include "system/machine.h"
 
 bool machine_host_id(char id[LIC_HOST_ID_SIZE], lic_error *error) {
   const char *why = "This machine has no host id. Give it a machine id";

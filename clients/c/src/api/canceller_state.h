@@ -1,0 +1,13 @@
+// What ends a call early. The product has its own, and so has each refresh in the background.
+#ifndef LIC_API_CANCELLER_STATE_H
+#define LIC_API_CANCELLER_STATE_H
+
+#include "lic.h"
+#include "system/system.h"
+
+struct lic_canceller {
+  lic_client *client;
+  struct atomic is_cancelled;
+};
+
+#endif
