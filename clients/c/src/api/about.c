@@ -1,11 +1,11 @@
 #include "api/about.h"
 #include <string.h>
-#include "api/order.h"
 #include "api/perform.h"
-#include "api/transaction.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "client/waiting.h"
 #include "local/machine_id.h"
+#include "order/order.h"
+#include "seats/transaction.h"
 
 static int compare_features(const void *first, const void *second) {
   const lic_feature *one = first;

@@ -2,13 +2,13 @@
 #include "activation/choice.h"
 #include "activation/record_files.h"
 #include "activation/service.h"
-#include "api/hosted_keys.h"
 #include "api/perform.h"
-#include "api/poster.h"
-#include "api/refresh_request.h"
-#include "api/refresher.h"
 #include "base/failure.h"
 #include "json/write.h"
+#include "refresh/hosted_keys.h"
+#include "refresh/poster.h"
+#include "refresh/refresh_request.h"
+#include "refresh/refresher.h"
 
 /** The arguments of any of the calls. */
 struct activation_call {

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/base64url.h"
+#include "base/dates.h"
 #include "base/failure.h"
 #include "json/shape.h"
-#include "license/dates.h"
 #include "system/system.h"
 
 enum {

@@ -2,15 +2,15 @@
 #include <stdlib.h>
 
 #include "api/arguments.h"
-#include "api/borrow_file.h"
-#include "api/borrowing.h"
-#include "api/disk.h"
-#include "api/order.h"
 #include "api/perform.h"
-#include "api/seat.h"
-#include "api/seat_handle.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "borrow/borrowing.h"
+#include "client/waiting.h"
+#include "local/borrow_file.h"
+#include "order/order.h"
+#include "seats/disk.h"
+#include "seats/seat.h"
+#include "seats/seat_handle.h"
 
 /** 366 days. */
 #define BORROW_MS_MAX 31622400000

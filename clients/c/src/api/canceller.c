@@ -1,8 +1,8 @@
 // The public functions for cancellers.
 #include <stdlib.h>
 
-#include "api/canceller_state.h"
-#include "api/client.h"
+#include "client/client.h"
+#include "state/canceller_state.h"
 
 lic_canceller *lic_canceller_new(lic_client *client) {
   lic_canceller *canceller = client == NULL ? NULL : malloc(sizeof *canceller);

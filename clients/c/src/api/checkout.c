@@ -2,14 +2,14 @@
 #include <stdlib.h>
 
 #include "api/arguments.h"
-#include "api/disk.h"
-#include "api/order.h"
 #include "api/perform.h"
-#include "api/seat.h"
-#include "api/seat_handle.h"
-#include "api/transaction.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "client/waiting.h"
+#include "order/order.h"
+#include "seats/disk.h"
+#include "seats/seat.h"
+#include "seats/seat_handle.h"
+#include "seats/transaction.h"
 
 enum { LOCAL_RETRY_MS = 500 };
 

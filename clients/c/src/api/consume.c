@@ -1,8 +1,8 @@
 // Uses up units of a metered feature, which only servers count.
 #include "api/arguments.h"
-#include "api/order.h"
 #include "api/perform.h"
-#include "api/waiting.h"
+#include "client/waiting.h"
+#include "order/order.h"
 
 struct consume {
   lic_client *client;

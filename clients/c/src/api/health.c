@@ -1,12 +1,12 @@
 // The health of a client, which is the best of its sources' (clients/README.md, Watching the servers). Files may come
 // and go, so a thread checks the sources again and again.
-#include "api/order.h"
 #include "api/perform.h"
-#include "api/transaction.h"
-#include "api/triad.h"
-#include "api/waiting.h"
-#include "api/worker.h"
 #include "base/failure.h"
+#include "client/triad.h"
+#include "client/waiting.h"
+#include "client/worker.h"
+#include "order/order.h"
+#include "seats/transaction.h"
 
 enum {
   CHECK_EVERY_MS = 5000,

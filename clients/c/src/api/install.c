@@ -1,9 +1,9 @@
 // Saves licenses in a license directory (docs/reference/local-licenses.md, The license directories).
 #include <string.h>
 
-#include "api/client.h"
 #include "api/perform.h"
 #include "base/failure.h"
+#include "client/client.h"
 #include "local/license_files.h"
 #include "system/files.h"
 

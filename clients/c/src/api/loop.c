@@ -1,11 +1,11 @@
 #include "api/loop.h"
 
-#include "api/client.h"
-#include "api/hosted_refresh.h"
-#include "api/refresher.h"
-#include "api/seat.h"
-#include "api/seat_step.h"
-#include "api/triad.h"
+#include "client/client.h"
+#include "client/triad.h"
+#include "refresh/hosted_refresh.h"
+#include "refresh/refresher.h"
+#include "seats/seat.h"
+#include "seats/seat_step.h"
 
 enum {
   /** The pause between full steps grows with their cost. With fewer grants and queued calls, each step is full. */

@@ -3,18 +3,18 @@
 #include <stdlib.h>
 
 #include "api/arguments.h"
-#include "api/callbacks.h"
-#include "api/discovery.h"
-#include "api/disk.h"
-#include "api/disk_queue.h"
-#include "api/hosted_keys.h"
-#include "api/log_writer.h"
 #include "api/loop.h"
-#include "api/poster.h"
-#include "api/refresher.h"
-#include "api/seat_step.h"
-#include "api/worker.h"
 #include "base/failure.h"
+#include "client/disk_queue.h"
+#include "client/log_writer.h"
+#include "client/worker.h"
+#include "order/discovery.h"
+#include "refresh/hosted_keys.h"
+#include "refresh/poster.h"
+#include "refresh/refresher.h"
+#include "seats/callbacks.h"
+#include "seats/disk.h"
+#include "seats/seat_step.h"
 
 enum { TIMEOUT_MS_DEFAULT = 10000 };
 

@@ -1,9 +1,9 @@
 #include "api/perform.h"
 
-#include "api/callbacks.h"
-#include "api/client.h"
-#include "api/refresher.h"
 #include "base/failure.h"
+#include "client/client.h"
+#include "refresh/refresher.h"
+#include "seats/callbacks.h"
 
 static bool may_wait(lic_client *client, lic_error *error) {
   if (client == NULL) return fail_argument(error, "client", "must not be NULL");

@@ -1,4 +1,4 @@
-#include "license/dates.h"
+#include "base/dates.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 // Dates (2026-12-31) and instants (2026-12-31T12:00:00Z) as licenses write them, in UTC milliseconds.
-#ifndef LIC_LICENSE_DATES_H
-#define LIC_LICENSE_DATES_H
+#ifndef LIC_BASE_DATES_H
+#define LIC_BASE_DATES_H
 
 #include "base/instant.h"
 

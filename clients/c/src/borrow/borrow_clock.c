@@ -1,8 +1,8 @@
-#include "api/borrow_clock.h"
+#include "borrow/borrow_clock.h"
 
-#include "api/waiting.h"
+#include "base/dates.h"
 #include "base/failure.h"
-#include "license/dates.h"
+#include "client/waiting.h"
 
 enum {
   /** A smaller difference is neither reported nor refused. */

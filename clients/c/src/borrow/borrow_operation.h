@@ -1,8 +1,8 @@
 // What the steps of a borrow or a return share.
-#ifndef LIC_API_BORROW_OPERATION_H
-#define LIC_API_BORROW_OPERATION_H
+#ifndef LIC_BORROW_BORROW_OPERATION_H
+#define LIC_BORROW_BORROW_OPERATION_H
 
-#include "api/client.h"
+#include "client/client.h"
 
 /** One operation on one file. The caller holds the client's lock for borrowing. */
 struct borrowing {

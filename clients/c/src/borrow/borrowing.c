@@ -1,17 +1,17 @@
-#include "api/borrowing.h"
+#include "borrow/borrowing.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "api/borrow_clock.h"
-#include "api/borrow_file.h"
-#include "api/borrowed.h"
-#include "api/lender.h"
-#include "api/seat_step.h"
-#include "api/waiting.h"
+#include "base/dates.h"
 #include "base/failure.h"
+#include "borrow/borrow_clock.h"
+#include "borrow/lender.h"
+#include "client/waiting.h"
 #include "json/write.h"
-#include "license/dates.h"
+#include "local/borrow_file.h"
+#include "seats/borrowed.h"
+#include "seats/seat_step.h"
 
 enum {
   /** The protocol's limit for a message, less the other fields of `present`. */

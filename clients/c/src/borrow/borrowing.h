@@ -1,11 +1,11 @@
 // Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the file before
 // it is sent, and a borrow is disabled before its return is sent.
-#ifndef LIC_API_BORROWING_H
-#define LIC_API_BORROWING_H
+#ifndef LIC_BORROW_BORROWING_H
+#define LIC_BORROW_BORROWING_H
 
 #include <stdbool.h>
 
-#include "api/borrow_operation.h"
+#include "borrow/borrow_operation.h"
 
 bool borrowing_take(const struct borrowing *borrowing);
 

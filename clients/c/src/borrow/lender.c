@@ -1,10 +1,10 @@
-#include "api/lender.h"
+#include "borrow/lender.h"
 
 #include <string.h>
 
 #include "activation/service.h"
-#include "api/order.h"
 #include "base/failure.h"
+#include "order/order.h"
 
 /** Marks the attempt of a source that has confirmed the call without being the lender. No call fails with it. */
 #define NOT_THE_LENDER "NOT_THE_LENDER"

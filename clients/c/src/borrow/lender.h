@@ -1,8 +1,8 @@
 // Finds the servers for a call about a borrow. Functions are called without the client's lock.
-#ifndef LIC_API_LENDER_H
-#define LIC_API_LENDER_H
+#ifndef LIC_BORROW_LENDER_H
+#define LIC_BORROW_LENDER_H
 
-#include "api/borrow_operation.h"
+#include "borrow/borrow_operation.h"
 
 /** Works at the borrowing's `triad`. */
 typedef bool lender_step(const struct borrowing *borrowing, const void *subject);

@@ -1,20 +1,20 @@
 // A client: its sources, the thread that drives them, and the lock that the product's threads share with that thread.
-#ifndef LIC_API_CLIENT_H
-#define LIC_API_CLIENT_H
+#ifndef LIC_CLIENT_CLIENT_H
+#define LIC_CLIENT_CLIENT_H
 
 #include <stdbool.h>
 
 #include "activation/activations.h"
-#include "api/callback_state.h"
-#include "api/disk_state.h"
-#include "api/health_state.h"
-#include "api/hosted_key.h"
-#include "api/poster_state.h"
-#include "api/refresh_state.h"
-#include "api/seat_state.h"
-#include "api/triad_state.h"
 #include "local/site.h"
 #include "local/sources.h"
+#include "state/callback_state.h"
+#include "state/disk_state.h"
+#include "state/health_state.h"
+#include "state/hosted_key.h"
+#include "state/poster_state.h"
+#include "state/refresh_state.h"
+#include "state/seat_state.h"
+#include "state/triad_state.h"
 #include "system/system.h"
 
 enum {

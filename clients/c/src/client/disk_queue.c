@@ -1,4 +1,4 @@
-#include "api/disk_queue.h"
+#include "client/disk_queue.h"
 
 struct local_holder *disk_first_due(const lic_client *client) {
   struct local_holder *first = client->disk.holders;

@@ -1,8 +1,8 @@
 // What the thread of the disk has yet to write. All functions need the client's lock.
-#ifndef LIC_API_DISK_QUEUE_H
-#define LIC_API_DISK_QUEUE_H
+#ifndef LIC_CLIENT_DISK_QUEUE_H
+#define LIC_CLIENT_DISK_QUEUE_H
 
-#include "api/client.h"
+#include "client/client.h"
 
 /** The holder that has waited longest, so that a slow disk starves none.NULL if none is due. */
 struct local_holder *disk_first_due(const lic_client *client);

@@ -1,6 +1,6 @@
-#include "api/log_writer.h"
-#include "api/client.h"
-#include "api/worker.h"
+#include "client/log_writer.h"
+#include "client/client.h"
+#include "client/worker.h"
 
 static bool has_lines(const lic_client *client) { return client->log.lines.length > 0; }
 

@@ -1,6 +1,6 @@
 // Writes the log in a thread of its own, so that a reader that stalls delays no renewal and no checkin.
-#ifndef LIC_API_LOG_WRITER_H
-#define LIC_API_LOG_WRITER_H
+#ifndef LIC_CLIENT_LOG_WRITER_H
+#define LIC_CLIENT_LOG_WRITER_H
 
 #include <stdbool.h>
 

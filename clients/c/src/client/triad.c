@@ -1,7 +1,7 @@
-#include "api/triad.h"
+#include "client/triad.h"
 #include <stdlib.h>
-#include "api/client.h"
 #include "base/failure.h"
+#include "client/client.h"
 #include "logic/outage.h"
 #include "system/boot.h"
 #include "system/machine.h"

@@ -1,8 +1,8 @@
 // Finds, makes and steps the triads of a client. All functions need the client's lock.
-#ifndef LIC_API_TRIAD_H
-#define LIC_API_TRIAD_H
+#ifndef LIC_CLIENT_TRIAD_H
+#define LIC_CLIENT_TRIAD_H
 
-#include "api/triad_state.h"
+#include "state/triad_state.h"
 
 /** For so long, servers that have failed delay no call that another source can serve. */
 enum { FAILING_MS = 60000 };

@@ -1,7 +1,7 @@
-#include "api/waiting.h"
+#include "client/waiting.h"
 
-#include "api/triad.h"
 #include "base/failure.h"
+#include "client/triad.h"
 
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error) {
   struct call *call = call_new(kind, item_count);

@@ -1,11 +1,11 @@
 // Runs a call for a thread of the product, which waits for its result.
-#ifndef LIC_API_WAITING_H
-#define LIC_API_WAITING_H
+#ifndef LIC_CLIENT_WAITING_H
+#define LIC_CLIENT_WAITING_H
 
 #include <stdbool.h>
 
-#include "api/canceller_state.h"
-#include "api/client.h"
+#include "client/client.h"
+#include "state/canceller_state.h"
 
 /** A call with the client's timeout; NULL, with an error, if there is no memory. Pass it to waiting_run() or free(). */
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error);

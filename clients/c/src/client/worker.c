@@ -1,6 +1,6 @@
-#include "api/worker.h"
-#include "api/client.h"
+#include "client/worker.h"
 #include "base/failure.h"
+#include "client/client.h"
 
 static bool is_needed(const lic_client *client, const void *worker) {
   return client->is_stopping || ((const struct worker_thread *)worker)->job.is_due(client);

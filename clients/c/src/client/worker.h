@@ -1,8 +1,8 @@
 // A thread of a client whose writes may stall for good.
-#ifndef LIC_API_WORKER_H
-#define LIC_API_WORKER_H
+#ifndef LIC_CLIENT_WORKER_H
+#define LIC_CLIENT_WORKER_H
 
-#include "api/worker_state.h"
+#include "state/worker_state.h"
 
 /** Starts the thread unless it runs, or the client is closed. */
 bool worker_start(struct worker_thread *worker, lic_client *client, struct job job, lic_error *error);

@@ -2,9 +2,9 @@
 
 #include <math.h>
 
+#include "base/dates.h"
 #include "base/failure.h"
 #include "base/instant.h"
-#include "license/dates.h"
 #include "license/tally.h"
 
 /** The client's clock may be ahead of license time by this much. */

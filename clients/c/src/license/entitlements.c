@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/dates.h"
 #include "base/instant.h"
 #include "base/text.h"
-#include "license/dates.h"
 
 bool is_in_force(const struct json *files, const struct json *file) {
   for (size_t i = 0; i < files->count; i++) {

@@ -3,8 +3,8 @@
 #ifndef LIC_LICENSE_LOCAL_TIME_H
 #define LIC_LICENSE_LOCAL_TIME_H
 
+#include "base/dates.h"
 #include "json/json.h"
-#include "license/dates.h"
 
 /** The times in a license's record. All zeros is no record. */
 struct time_record {

@@ -1,4 +1,4 @@
-#include "api/borrow_file.h"
+#include "local/borrow_file.h"
 
 #include "base/failure.h"
 #include "json/write.h"

@@ -1,6 +1,6 @@
 // The file that keeps a borrow between runs (docs/reference/protocol.md, The borrow token). Paths are absolute.
-#ifndef LIC_API_BORROW_FILE_H
-#define LIC_API_BORROW_FILE_H
+#ifndef LIC_LOCAL_BORROW_FILE_H
+#define LIC_LOCAL_BORROW_FILE_H
 
 #include <stdbool.h>
 

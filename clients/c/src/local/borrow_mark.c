@@ -1,7 +1,7 @@
-#include "api/borrow_mark.h"
-#include "api/borrow_file.h"
+#include "local/borrow_mark.h"
 #include "base/instant.h"
 #include "base/text.h"
+#include "local/borrow_file.h"
 
 bool borrow_mark_save(const struct borrow_mark *mark) {
   struct borrow_file file;

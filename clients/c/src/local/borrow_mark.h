@@ -1,6 +1,6 @@
 // Saves the latest time of a borrow in its file.
-#ifndef LIC_API_BORROW_MARK_H
-#define LIC_API_BORROW_MARK_H
+#ifndef LIC_LOCAL_BORROW_MARK_H
+#define LIC_LOCAL_BORROW_MARK_H
 
 #include <stdbool.h>
 #include "lic.h"

@@ -2,9 +2,9 @@
 
 #include <stdlib.h>
 
+#include "base/dates.h"
 #include "base/failure.h"
 #include "json/write.h"
-#include "license/dates.h"
 #include "logic/messages.h"
 
 enum {

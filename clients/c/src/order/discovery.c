@@ -1,13 +1,13 @@
-#include "api/discovery.h"
+#include "order/discovery.h"
 
 #include <string.h>
 
-#include "api/client.h"
-#include "api/hosted_keys.h"
-#include "api/transaction.h"
-#include "api/triad.h"
 #include "base/failure.h"
+#include "client/client.h"
+#include "client/triad.h"
 #include "local/license_files.h"
+#include "refresh/hosted_keys.h"
+#include "seats/transaction.h"
 #include "system/files.h"
 
 /** Settings with the same addresses share one attempt. */

@@ -1,6 +1,6 @@
 // Lists the sources that a client has at this moment, in the order in which a call tries them.
-#ifndef LIC_API_DISCOVERY_H
-#define LIC_API_DISCOVERY_H
+#ifndef LIC_ORDER_DISCOVERY_H
+#define LIC_ORDER_DISCOVERY_H
 
 #include "local/attempts.h"
 

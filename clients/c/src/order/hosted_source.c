@@ -1,12 +1,12 @@
-#include "api/hosted_source.h"
+#include "order/hosted_source.h"
 
 #include <string.h>
 
 #include "activation/hosted_record.h"
-#include "api/hosted_refresh.h"
-#include "api/triad.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "client/triad.h"
+#include "client/waiting.h"
+#include "refresh/hosted_refresh.h"
 
 bool hosted_source_recall(lic_client *client, struct attempt *attempt) {
   const struct hosted_key *key = attempt->key;

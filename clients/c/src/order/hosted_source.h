@@ -1,7 +1,7 @@
 // What a call does before and after it asks hosted seats (clients/README.md, Refreshing hosted seats). Each
 // attempt here has a key. Functions are called without the client's lock.
-#ifndef LIC_API_HOSTED_SOURCE_H
-#define LIC_API_HOSTED_SOURCE_H
+#ifndef LIC_ORDER_HOSTED_SOURCE_H
+#define LIC_ORDER_HOSTED_SOURCE_H
 
 #include "local/attempts.h"
 

@@ -1,13 +1,13 @@
-#include "api/order.h"
+#include "order/order.h"
 #include <string.h>
 #include "activation/advice.h"
-#include "api/client.h"
-#include "api/discovery.h"
-#include "api/hosted_refresh.h"
-#include "api/hosted_source.h"
-#include "api/refresh_wait.h"
-#include "api/transaction.h"
 #include "base/failure.h"
+#include "client/client.h"
+#include "order/discovery.h"
+#include "order/hosted_source.h"
+#include "order/refresh_wait.h"
+#include "refresh/hosted_refresh.h"
+#include "seats/transaction.h"
 
 /** The states of many addresses are cut to this length, which leaves room for their origin. */
 enum { STATES_BYTES_MAX = 640 };

@@ -1,6 +1,6 @@
 // Takes a call from source to source (docs/reference/local-licenses.md, The order).
-#ifndef LIC_API_ORDER_H
-#define LIC_API_ORDER_H
+#ifndef LIC_ORDER_ORDER_H
+#define LIC_ORDER_ORDER_H
 
 #include "local/attempts.h"
 

@@ -1,8 +1,8 @@
-#include "api/refresh_wait.h"
+#include "order/refresh_wait.h"
 
-#include "api/disk.h"
-#include "api/refresher.h"
-#include "api/waiting.h"
+#include "client/waiting.h"
+#include "refresh/refresher.h"
+#include "seats/disk.h"
 
 enum { LACKING_WAIT_MS = 1000 };
 

@@ -1,7 +1,7 @@
 // Decides which calls wait for the refresh of an activation (docs/reference/activation.md, Refreshing). Functions are
 // called without the client's lock. A canceller may be NULL.
-#ifndef LIC_API_REFRESH_WAIT_H
-#define LIC_API_REFRESH_WAIT_H
+#ifndef LIC_ORDER_REFRESH_WAIT_H
+#define LIC_ORDER_REFRESH_WAIT_H
 
 #include "local/attempts.h"
 

@@ -1,10 +1,10 @@
-#include "api/hosted_keys.h"
+#include "refresh/hosted_keys.h"
 
 #include <string.h>
 
 #include "activation/hosted_record.h"
-#include "api/triad.h"
 #include "base/failure.h"
+#include "client/triad.h"
 #include "local/attempts.h"
 #include "system/machine.h"
 

@@ -1,9 +1,9 @@
 // A client's keys for hosted seats, each of which is a source with the servers of its newest record
 // (docs/reference/activation.md, Hosted seats). Functions are called without the client's lock unless they say so.
-#ifndef LIC_API_HOSTED_KEYS_H
-#define LIC_API_HOSTED_KEYS_H
+#ifndef LIC_REFRESH_HOSTED_KEYS_H
+#define LIC_REFRESH_HOSTED_KEYS_H
 
-#include "api/client.h"
+#include "client/client.h"
 
 /** Reads the vendor's variable, for a client that is opening. */
 bool hosted_keys_init(lic_client *client, lic_error *error);

@@ -1,13 +1,13 @@
-#include "api/hosted_refresh.h"
+#include "refresh/hosted_refresh.h"
 
 #include "activation/hosted_record.h"
 #include "activation/refresh_claim.h"
 #include "activation/service.h"
-#include "api/poster.h"
-#include "api/refresh_request.h"
-#include "api/worker.h"
 #include "base/failure.h"
+#include "client/worker.h"
 #include "json/write.h"
+#include "refresh/poster.h"
+#include "refresh/refresh_request.h"
 
 enum {
   /** How soon the key in the variable is posted again if the service has refused it, and has never sent its record. */

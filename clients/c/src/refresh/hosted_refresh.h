@@ -1,9 +1,9 @@
 // Refreshes the records of hosted seats in the background (clients/README.md, Refreshing hosted seats).
 // Functions are called with the client's lock unless they say otherwise.
-#ifndef LIC_API_HOSTED_REFRESH_H
-#define LIC_API_HOSTED_REFRESH_H
+#ifndef LIC_REFRESH_HOSTED_REFRESH_H
+#define LIC_REFRESH_HOSTED_REFRESH_H
 
-#include "api/hosted_keys.h"
+#include "refresh/hosted_keys.h"
 
 /** How long a call waits for the records that are due. */
 enum { HOSTED_DUE_WAIT_MS = 1000 };

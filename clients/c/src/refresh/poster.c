@@ -1,10 +1,10 @@
-#include "api/poster.h"
+#include "refresh/poster.h"
 
 #include <string.h>
 
 #include "activation/service.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "client/waiting.h"
 #include "system/forks.h"
 #include "system/machine.h"
 

@@ -1,9 +1,9 @@
 // Runs the product's posting function. Each request has a thread of its own, so that the time limit, a canceller and
 // the closing hold whatever the function does.
-#ifndef LIC_API_POSTER_H
-#define LIC_API_POSTER_H
+#ifndef LIC_REFRESH_POSTER_H
+#define LIC_REFRESH_POSTER_H
 
-#include "api/poster_state.h"
+#include "state/poster_state.h"
 
 /** A request to the service. */
 struct exchange {

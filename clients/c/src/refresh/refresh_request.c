@@ -1,10 +1,10 @@
-#include "api/refresh_request.h"
+#include "refresh/refresh_request.h"
 
 #include "activation/service.h"
-#include "api/poster.h"
-#include "api/waiting.h"
 #include "base/failure.h"
+#include "client/waiting.h"
 #include "json/write.h"
+#include "refresh/poster.h"
 
 struct record *refresh_request_accept(lic_client *client, const struct buffer *answer, const struct record *old,
                                       lic_error *error) {

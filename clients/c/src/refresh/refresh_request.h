@@ -1,7 +1,7 @@
 // One request to the vendor's service for a newer record. Functions are called without the client's lock. A canceller
 // may be NULL.
-#ifndef LIC_API_REFRESH_REQUEST_H
-#define LIC_API_REFRESH_REQUEST_H
+#ifndef LIC_REFRESH_REFRESH_REQUEST_H
+#define LIC_REFRESH_REFRESH_REQUEST_H
 
 #include "activation/refresh_claim.h"
 

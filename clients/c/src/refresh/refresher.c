@@ -1,10 +1,10 @@
-#include "api/refresher.h"
+#include "refresh/refresher.h"
 
 #include "activation/refresh_claim.h"
-#include "api/hosted_refresh.h"
-#include "api/poster.h"
-#include "api/refresh_request.h"
-#include "api/worker.h"
+#include "client/worker.h"
+#include "refresh/hosted_refresh.h"
+#include "refresh/poster.h"
+#include "refresh/refresh_request.h"
 
 enum { DENIED_RETRY_MS = 10000 };
 

@@ -1,7 +1,7 @@
 // Refreshes activations in the background (docs/reference/activation.md, Refreshing).
 // Functions are called without the client's lock unless they say so. A canceller may be NULL.
-#ifndef LIC_API_REFRESHER_H
-#define LIC_API_REFRESHER_H
+#ifndef LIC_REFRESH_REFRESHER_H
+#define LIC_REFRESH_REFRESHER_H
 
 #include "activation/record.h"
 

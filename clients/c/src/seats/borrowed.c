@@ -1,11 +1,11 @@
-#include "api/borrowed.h"
+#include "seats/borrowed.h"
 
 #include <stdlib.h>
 
-#include "api/borrow_file.h"
-#include "api/client.h"
+#include "base/dates.h"
 #include "base/failure.h"
-#include "license/dates.h"
+#include "client/client.h"
+#include "local/borrow_file.h"
 
 enum {
   /** A clock that is set back after a crash gains at most this. */

@@ -1,12 +1,12 @@
 // A borrow in use, without a server. It expires by the wall clock or by elapsed time, whichever comes first, and keeps
 // the latest time in its file, so that its time never runs back (guarantee L7 Borrowed seats).
-#ifndef LIC_API_BORROWED_H
-#define LIC_API_BORROWED_H
+#ifndef LIC_SEATS_BORROWED_H
+#define LIC_SEATS_BORROWED_H
 
 #include <stdbool.h>
 
-#include "api/borrow_mark.h"
 #include "license/token.h"
+#include "local/borrow_mark.h"
 #include "logic/holdings.h"
 
 /** It owns its texts and its token. */

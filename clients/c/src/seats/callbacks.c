@@ -1,7 +1,7 @@
-#include "api/callbacks.h"
+#include "seats/callbacks.h"
 
-#include "api/seat.h"
 #include "base/failure.h"
+#include "seats/seat.h"
 
 /** For this long after a block, checkins and the closing wait until `on_change` is told of the losses. */
 enum { LOSS_WAIT_MS = 1000 };

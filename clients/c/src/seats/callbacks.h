@@ -1,6 +1,6 @@
 // Calls `on_change` in a thread of its own, so that nothing that the product does there can delay a heartbeat.
-#ifndef LIC_API_CALLBACKS_H
-#define LIC_API_CALLBACKS_H
+#ifndef LIC_SEATS_CALLBACKS_H
+#define LIC_SEATS_CALLBACKS_H
 
 #include <stdbool.h>
 

@@ -1,10 +1,10 @@
-#include "api/disk.h"
-#include "api/borrowed.h"
-#include "api/disk_queue.h"
-#include "api/refresher.h"
-#include "api/transaction.h"
-#include "api/worker.h"
+#include "seats/disk.h"
 #include "base/failure.h"
+#include "client/disk_queue.h"
+#include "client/worker.h"
+#include "refresh/refresher.h"
+#include "seats/borrowed.h"
+#include "seats/transaction.h"
 
 /** Also ends the seats of a borrow that another process has returned. */
 static void save_mark(lic_client *client, const struct borrow_mark *mark) {

@@ -1,7 +1,7 @@
 // A thread that writes the store and the marks of borrows, and reads activations, so that a slow disk delays no
 // heartbeat.
-#ifndef LIC_API_DISK_H
-#define LIC_API_DISK_H
+#ifndef LIC_SEATS_DISK_H
+#define LIC_SEATS_DISK_H
 
 #include <stdbool.h>
 

@@ -1,7 +1,7 @@
-#include "api/local_seats.h"
-#include "api/retake.h"
-#include "api/seat_step.h"
+#include "seats/local_seats.h"
 #include "base/failure.h"
+#include "seats/retake.h"
+#include "seats/seat_step.h"
 
 enum { LEASE_MS = 60000 };
 

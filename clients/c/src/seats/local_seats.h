@@ -1,9 +1,9 @@
 // What a transaction does to the client's seats. A store may still fail after its decision, and the next one decide
 // otherwise, so seats end and get their leases only once the store is written. All functions need the client's lock.
-#ifndef LIC_API_LOCAL_SEATS_H
-#define LIC_API_LOCAL_SEATS_H
+#ifndef LIC_SEATS_LOCAL_SEATS_H
+#define LIC_SEATS_LOCAL_SEATS_H
 
-#include "api/client.h"
+#include "client/client.h"
 #include "license/local_tally.h"
 
 /** The seats are opened if all items of the call are granted. */

@@ -1,7 +1,7 @@
-#include "api/retake.h"
-#include "api/hosted_refresh.h"
-#include "api/waiting.h"
+#include "seats/retake.h"
 #include "base/failure.h"
+#include "client/waiting.h"
+#include "refresh/hosted_refresh.h"
 
 enum { RETRY_AFTER_MS = 10000 };
 

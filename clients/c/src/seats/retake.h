@@ -1,8 +1,8 @@
 // Takes a seat again from its source (docs/reference/client-calls.md). All functions need the client's lock.
-#ifndef LIC_API_RETAKE_H
-#define LIC_API_RETAKE_H
+#ifndef LIC_SEATS_RETAKE_H
+#define LIC_SEATS_RETAKE_H
 
-#include "api/seat.h"
+#include "seats/seat.h"
 
 struct wanted retake_wanted(const lic_seat *seat);
 

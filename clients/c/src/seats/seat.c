@@ -1,4 +1,4 @@
-#include "api/seat.h"
+#include "seats/seat.h"
 
 #include <stdlib.h>
 

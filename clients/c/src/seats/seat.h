@@ -1,9 +1,9 @@
 // Opens a seat, publishes its state, and frees it.
-#ifndef LIC_API_SEAT_H
-#define LIC_API_SEAT_H
+#ifndef LIC_SEATS_SEAT_H
+#define LIC_SEATS_SEAT_H
 
-#include "api/borrowed.h"
-#include "api/client.h"
+#include "client/client.h"
+#include "seats/borrowed.h"
 
 /** Frees a seat that is checked in. */
 void seat_free(lic_seat *seat);

@@ -1,7 +1,7 @@
 // What the product reads of a seat, from any thread and without a lock.
-#include "api/borrowed.h"
-#include "api/client.h"
 #include "base/failure.h"
+#include "client/client.h"
+#include "seats/borrowed.h"
 
 /** No seat is a constant object, so the cast is safe. Returns whether the note is new. */
 static bool note_seen_loss(const lic_seat *seat) { return !atomic_set(&((lic_seat *)seat)->was_seen_lost, true); }

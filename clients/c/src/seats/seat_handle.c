@@ -1,13 +1,13 @@
-#include "api/seat_handle.h"
+#include "seats/seat_handle.h"
 
 #include <stdlib.h>
 
-#include "api/callbacks.h"
-#include "api/disk_queue.h"
-#include "api/refresher.h"
-#include "api/seat.h"
-#include "api/seat_step.h"
 #include "base/failure.h"
+#include "client/disk_queue.h"
+#include "refresh/refresher.h"
+#include "seats/callbacks.h"
+#include "seats/seat.h"
+#include "seats/seat_step.h"
 
 lic_seat *seat_new(lic_client *client, const lic_request *request, lic_error *error) {
   if (request->on_change != NULL && !callbacks_start(client, error)) return NULL;

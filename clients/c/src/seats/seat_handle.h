@@ -1,6 +1,6 @@
 // Makes the product's handle of a seat, and takes it back at the checkin.
-#ifndef LIC_API_SEAT_HANDLE_H
-#define LIC_API_SEAT_HANDLE_H
+#ifndef LIC_SEATS_SEAT_HANDLE_H
+#define LIC_SEATS_SEAT_HANDLE_H
 
 #include "lic.h"
 

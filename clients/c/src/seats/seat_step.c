@@ -1,8 +1,8 @@
-#include "api/seat_step.h"
+#include "seats/seat_step.h"
 
-#include "api/disk_queue.h"
-#include "api/retake.h"
-#include "api/seat.h"
+#include "client/disk_queue.h"
+#include "seats/retake.h"
+#include "seats/seat.h"
 
 /** A product may exit when it is told of the expiry, so the file learns it first, unless the disk stalls. */
 static bool is_recording_expiry(const lic_seat *seat) {

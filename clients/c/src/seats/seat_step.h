@@ -1,6 +1,6 @@
 // What a step of the client's thread does to a seat, and how seats end. All functions need the client's lock.
-#ifndef LIC_API_SEAT_STEP_H
-#define LIC_API_SEAT_STEP_H
+#ifndef LIC_SEATS_SEAT_STEP_H
+#define LIC_SEATS_SEAT_STEP_H
 
 #include "lic.h"
 

@@ -1,6 +1,6 @@
-#include "api/store_attempt.h"
-#include "api/waiting.h"
+#include "seats/store_attempt.h"
 #include "base/failure.h"
+#include "client/waiting.h"
 #include "local/store_lock.h"
 #include "local/store_memory.h"
 #include "system/files.h"

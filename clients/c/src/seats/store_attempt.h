@@ -1,8 +1,8 @@
 // A transaction in one store (clients/README.md, A transaction).
-#ifndef LIC_API_STORE_ATTEMPT_H
-#define LIC_API_STORE_ATTEMPT_H
+#ifndef LIC_SEATS_STORE_ATTEMPT_H
+#define LIC_SEATS_STORE_ATTEMPT_H
 
-#include "api/local_seats.h"
+#include "seats/local_seats.h"
 
 struct transaction {
   lic_client *client;

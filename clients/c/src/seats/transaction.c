@@ -1,8 +1,8 @@
-#include "api/transaction.h"
+#include "seats/transaction.h"
 #include <string.h>
-#include "api/store_attempt.h"
 #include "base/failure.h"
 #include "local/machine_id.h"
+#include "seats/store_attempt.h"
 
 enum { RENEW_EVERY_MS = 15000 };
 

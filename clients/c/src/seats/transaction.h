@@ -1,11 +1,11 @@
 // Takes, renews and releases local seats in the first store that works (clients/README.md). Call these
 // functions without the client's lock. They never hold it while they use the disk. A source that they are given
 // must live as long as the client.
-#ifndef LIC_API_TRANSACTION_H
-#define LIC_API_TRANSACTION_H
+#ifndef LIC_SEATS_TRANSACTION_H
+#define LIC_SEATS_TRANSACTION_H
 
-#include "api/local_seats.h"
 #include "local/sources.h"
+#include "seats/local_seats.h"
 
 /** Call disk_start() first, since that thread renews the seats. */
 bool transaction_run(lic_client *client, const struct local_source *source, const struct local_request *request,

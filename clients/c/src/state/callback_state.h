@@ -1,6 +1,6 @@
 // What a client knows of its calls of `on_change`. callbacks.c makes them.
-#ifndef LIC_API_CALLBACK_STATE_H
-#define LIC_API_CALLBACK_STATE_H
+#ifndef LIC_STATE_CALLBACK_STATE_H
+#define LIC_STATE_CALLBACK_STATE_H
 
 #include <stdbool.h>
 

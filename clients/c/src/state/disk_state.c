@@ -1,4 +1,4 @@
-#include "api/disk_state.h"
+#include "state/disk_state.h"
 
 #include "base/failure.h"
 

@@ -1,10 +1,10 @@
 // What a client has to write, and the threads that write it. disk.c runs them.
-#ifndef LIC_API_DISK_STATE_H
-#define LIC_API_DISK_STATE_H
+#ifndef LIC_STATE_DISK_STATE_H
+#define LIC_STATE_DISK_STATE_H
 
-#include "api/borrow_mark.h"
-#include "api/local_holder.h"
-#include "api/worker_state.h"
+#include "local/borrow_mark.h"
+#include "state/local_holder.h"
+#include "state/worker_state.h"
 
 /** Guarded by the client's lock, except for `roots`, which never change. */
 struct disk {

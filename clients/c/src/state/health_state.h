@@ -1,8 +1,8 @@
 // The results and the schedule of the checks of a client's sources. health.c makes them.
-#ifndef LIC_API_HEALTH_STATE_H
-#define LIC_API_HEALTH_STATE_H
+#ifndef LIC_STATE_HEALTH_STATE_H
+#define LIC_STATE_HEALTH_STATE_H
 
-#include "api/worker_state.h"
+#include "state/worker_state.h"
 
 /** Guarded by the client's lock. */
 struct health {

@@ -1,4 +1,4 @@
-#include "api/hosted_key.h"
+#include "state/hosted_key.h"
 
 #include <stdlib.h>
 

@@ -1,10 +1,10 @@
 // A key for hosted seats, and the state of its refreshes.
-#ifndef LIC_API_HOSTED_KEY_H
-#define LIC_API_HOSTED_KEY_H
+#ifndef LIC_STATE_HOSTED_KEY_H
+#define LIC_STATE_HOSTED_KEY_H
 
 #include "activation/last_attempt.h"
-#include "api/canceller_state.h"
-#include "api/worker_state.h"
+#include "state/canceller_state.h"
+#include "state/worker_state.h"
 
 /** Why a record is refreshed. Of several causes, the last one in this list counts. */
 enum hosted_cause {

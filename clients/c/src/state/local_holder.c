@@ -1,4 +1,4 @@
-#include "api/local_holder.h"
+#include "state/local_holder.h"
 #include "local/sources.h"
 
 static bool is_same_license(const struct local_source *one, const struct local_source *other) {

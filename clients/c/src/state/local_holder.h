@@ -1,6 +1,6 @@
 // What a client keeps between the transactions of one local license, in all its editions.
-#ifndef LIC_API_LOCAL_HOLDER_H
-#define LIC_API_LOCAL_HOLDER_H
+#ifndef LIC_STATE_LOCAL_HOLDER_H
+#define LIC_STATE_LOCAL_HOLDER_H
 
 #include "license/crypto.h"
 #include "local/stores.h"

@@ -1,4 +1,4 @@
-#include "api/poster_state.h"
+#include "state/poster_state.h"
 
 #include <stdlib.h>
 

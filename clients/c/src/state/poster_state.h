@@ -1,6 +1,6 @@
 // The product's posting function, and its calls. poster.c makes them.
-#ifndef LIC_API_POSTER_STATE_H
-#define LIC_API_POSTER_STATE_H
+#ifndef LIC_STATE_POSTER_STATE_H
+#define LIC_STATE_POSTER_STATE_H
 
 #include "activation/repeats.h"
 #include "activation/route.h"

@@ -1,4 +1,4 @@
-#include "api/refresh_state.h"
+#include "state/refresh_state.h"
 
 #include <stdlib.h>
 

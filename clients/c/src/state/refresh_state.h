@@ -1,10 +1,10 @@
 // The state of the automatic refreshes of a client's activations. refresher.c makes them.
-#ifndef LIC_API_REFRESH_STATE_H
-#define LIC_API_REFRESH_STATE_H
+#ifndef LIC_STATE_REFRESH_STATE_H
+#define LIC_STATE_REFRESH_STATE_H
 
-#include "api/canceller_state.h"
-#include "api/worker_state.h"
 #include "base/text.h"
+#include "state/canceller_state.h"
+#include "state/worker_state.h"
 
 /** The automatic refreshes of one activation. Times are monotonic, except for `at_ms`. */
 struct refresh {

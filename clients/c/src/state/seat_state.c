@@ -1,4 +1,4 @@
-#include "api/seat_state.h"
+#include "state/seat_state.h"
 
 bool seat_wants_retake(const lic_seat *seat) {
   if (!seat->retakes) return false;

@@ -1,6 +1,6 @@
 // The product's handle of a grant or a borrow. The client's thread publishes its state, so reading that needs no lock.
-#ifndef LIC_API_SEAT_STATE_H
-#define LIC_API_SEAT_STATE_H
+#ifndef LIC_STATE_SEAT_STATE_H
+#define LIC_STATE_SEAT_STATE_H
 
 #include "logic/holdings.h"
 #include "system/system.h"

@@ -1,4 +1,4 @@
-#include "api/triad_state.h"
+#include "state/triad_state.h"
 
 #include <stdlib.h>
 

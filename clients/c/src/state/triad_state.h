@@ -1,6 +1,6 @@
 // The servers of one setting or hosted key, with a session and connections of their own.
-#ifndef LIC_API_TRIAD_STATE_H
-#define LIC_API_TRIAD_STATE_H
+#ifndef LIC_STATE_TRIAD_STATE_H
+#define LIC_STATE_TRIAD_STATE_H
 
 #include "network/network.h"
 

@@ -1,6 +1,6 @@
 // A thread of a client, and its job. worker.c runs it.
-#ifndef LIC_API_WORKER_STATE_H
-#define LIC_API_WORKER_STATE_H
+#ifndef LIC_STATE_WORKER_STATE_H
+#define LIC_STATE_WORKER_STATE_H
 
 #include "lic.h"
 #include "system/system.h"

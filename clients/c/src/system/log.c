@@ -1,5 +1,5 @@
 #include "system/log.h"
-#include "license/dates.h"
+#include "base/dates.h"
 #include "system/files.h"
 #include "system/machine.h"
 #include "system/system.h"

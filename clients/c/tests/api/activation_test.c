@@ -6,8 +6,8 @@
 #endif
 
 #include "api.h"
-#include "api/client.h"
-#include "api/refresher.h"
+#include "client/client.h"
+#include "refresh/refresher.h"
 #include "service.h"
 
 enum { THREADS = 3, ROUNDS = 4 };

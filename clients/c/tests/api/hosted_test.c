@@ -1,10 +1,10 @@
 // The records and threads of hosted seats, while their address is out of reach. The conformance suite has a server.
 #include "api.h"
-#include "api/client.h"
-#include "api/hosted_keys.h"
-#include "api/hosted_refresh.h"
-#include "api/lender.h"
+#include "borrow/lender.h"
+#include "client/client.h"
 #include "hosted_service.h"
+#include "refresh/hosted_keys.h"
+#include "refresh/hosted_refresh.h"
 
 enum { THREADS = 3, LONG_PAUSE_MS = 100000 };
 

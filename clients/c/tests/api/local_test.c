@@ -1,6 +1,6 @@
 // Licenses without servers.
 #include "api.h"
-#include "api/client.h"
+#include "client/client.h"
 #include "system/files.h"
 
 enum { CLIENTS = 2, THREADS = 4, ROUNDS = 3, TRIAL_SEATS = 2, TRIAL_BYTES_MAX = 65536 };

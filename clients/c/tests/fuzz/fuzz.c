@@ -1,9 +1,9 @@
 // Fuzzes every parser with libFuzzer. The first byte of an input is the letter of a target below.
 #include <string.h>
 
+#include "base/dates.h"
 #include "check.h"
 #include "json/write.h"
-#include "license/dates.h"
 #include "license/token.h"
 #include "local.h"
 #include "scene.h"

@@ -2,12 +2,12 @@
 // writes a file into the working directory.
 #include <string.h>
 
-#include "api/callbacks.h"
-#include "api/disk.h"
-#include "api/disk_queue.h"
 #include "api/loop.h"
+#include "client/disk_queue.h"
 #include "fields.h"
 #include "scenarios.h"
+#include "seats/callbacks.h"
+#include "seats/disk.h"
 #include "system/files.h"
 
 enum { FILE_BYTES_MAX = 16 * 1024 * 1024, STEPS_AT_ONCE_MAX = 1000 };

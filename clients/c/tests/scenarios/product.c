@@ -1,11 +1,11 @@
 // The product's calls. Those that would block are split into their beginning and their result.
 #include "api/about.h"
 #include "api/arguments.h"
-#include "api/callbacks.h"
 #include "api/open.h"
-#include "api/seat_handle.h"
-#include "api/waiting.h"
+#include "client/waiting.h"
 #include "scenarios.h"
+#include "seats/callbacks.h"
+#include "seats/seat_handle.h"
 
 void product_open(void) {
   const struct json *list = json_list(world.setup, "servers");

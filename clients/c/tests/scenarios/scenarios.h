@@ -3,9 +3,9 @@
 #ifndef LIC_TESTS_SCENARIOS_SCENARIOS_H
 #define LIC_TESTS_SCENARIOS_SCENARIOS_H
 
-#include "api/seat.h"
 #include "check.h"
 #include "json/write.h"
+#include "seats/seat.h"
 
 #define BORROW_FILE "scenario.borrow"
 

@@ -1,6 +1,6 @@
 // The linker's --wrap puts these in place of the library's functions.
-#include "api/callbacks.h"
 #include "scenarios.h"
+#include "seats/callbacks.h"
 
 struct instant __wrap_system_now(void) {
   return world.now;

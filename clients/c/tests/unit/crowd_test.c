@@ -2,10 +2,10 @@
 #include <string.h>
 
 #include "api/loop.h"
-#include "api/seat.h"
-#include "api/triad.h"
 #include "check.h"
+#include "client/triad.h"
 #include "frames.h"
+#include "seats/seat.h"
 #include "unit.h"
 
 enum { CROWD = 1000, BATCH = 100, PAUSE_MS = 10, LEASE_MS = 60000, STEPS_MAX = 100 };

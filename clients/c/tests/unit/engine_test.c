@@ -1,9 +1,9 @@
 // What the shared scenarios leave out: the exact times and limits of this client, and rare orders of messages.
 #include <string.h>
 
+#include "base/dates.h"
 #include "base/failure.h"
 #include "check.h"
-#include "license/dates.h"
 #include "scene.h"
 #include "unit.h"
 

@@ -1,8 +1,8 @@
 // The vectors that all clients share: packages/core/vectors and packages/protocol/conversations.
+#include "base/dates.h"
 #include "base/failure.h"
 #include "base/instant.h"
 #include "check.h"
-#include "license/dates.h"
 #include "license/tally.h"
 #include "license/token.h"
 #include "unit.h"
