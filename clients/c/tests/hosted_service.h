@@ -16,7 +16,7 @@
 
 #define HOSTED_SECRET "the-secret-of-the-test"
 
-/** A port on loopback that this process has bound until it ends, and on which nothing listens. */
+/** A port on loopback that this process has bound until it ends, and which refuses connections. */
 static inline int closed_port(void) {
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(0x7F000001)};
   socklen_t size = sizeof address;

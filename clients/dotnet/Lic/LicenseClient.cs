@@ -190,7 +190,7 @@ public sealed unsafe class LicenseClient : IDisposable
         return list;
     }
 
-    /// <summary>Fetches a new license for each activation. The client also does that by itself.</summary>
+    /// <summary>Fetches a new license for each activation. The client also does that automatically.</summary>
     public IReadOnlyList<Activation> Refresh(CancellationToken cancellation = default)
     {
         Call((_, canceller, error) => Native.lic_refresh(handle, canceller, error), cancellation);

@@ -18,7 +18,7 @@ public sealed record SeatRequest(string Feature, int Count = 1)
     public DateTime? ReleasedAt { get; init; }
 #endif
 
-    /// <summary>How long a checkout waits in the queue, at most a day. Default: it is denied at once.</summary>
+    /// <summary>How long a checkout waits in the queue, at most a day. Default: it is denied immediately.</summary>
     public TimeSpan Wait { get; init; }
 
     /// <summary>Fails as soon as every address has failed, instead of trying until the timeout.</summary>

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Callable, TypeVar, cast
 from ._arguments import ShortTraceback, invalid
 from ._call import Call
 from ._encoding import Message
-from ._repeats import Patience
+from ._retries import Patience
 
 if TYPE_CHECKING:
     from ._activations import Activation, Activations

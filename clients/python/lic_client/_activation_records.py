@@ -50,13 +50,13 @@ class Record(NamedTuple):
         return str(self.fields["licenseId"])
 
     @property
-    def is_spent(self) -> bool:
+    def is_expired(self) -> bool:
         return not isinstance(self.license, Usable) or self.read_at_ms >= self.time_ms("fileEndsAtMs")
 
     @property
     def is_wanted(self) -> bool:
         """Whether it is due, and no process has taken the hour."""
-        is_due = self.is_spent or self.read_at_ms >= self.time_ms("refreshAtMs")
+        is_due = self.is_expired or self.read_at_ms >= self.time_ms("refreshAtMs")
         return is_due and not self.attempt.has_hour
 
     @property

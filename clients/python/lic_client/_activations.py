@@ -17,7 +17,7 @@ from ._hosted_records import HostedRecord, HostedRecords, parse_hosted_record
 from ._lease import Clock
 from ._record_files import may_remove
 from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, first_pause_ms, leaves_first_pause, request_for
-from ._repeats import NO_REPEATS, Patience
+from ._retries import NO_RETRIES, Patience
 from ._terms import utc_time
 from ._vendor_service import VendorService, object_in
 from .errors import Denied, LicenseError
@@ -64,7 +64,7 @@ class Activations:
     def request(self, key: str) -> str:
         return json.dumps({**self._request(key), **_machine()})
 
-    def activate(self, key: str, patience: Patience = NO_REPEATS) -> Activation:
+    def activate(self, key: str, patience: Patience = NO_RETRIES) -> Activation:
         request = self._request(key)
         try:
             request.update(_machine())
@@ -97,7 +97,7 @@ class Activations:
                 raise failure
         return self.current()
 
-    def deactivate(self, id_or_feature: str | None, patience: Patience = NO_REPEATS) -> None:
+    def deactivate(self, id_or_feature: str | None, patience: Patience = NO_RETRIES) -> None:
         checked.optional_name("license_id", id_or_feature)
         if id_or_feature is not None and all(one.id != id_or_feature for one in self._all()):
             # An older client saves a hosted record without its features.
@@ -129,7 +129,7 @@ class Activations:
         ended_pause = {} if new.purchased == old.purchased else {"pauseMs": None}
         self.records.note(old.id, {"atMs": request["atMs"], **ended_pause})
 
-    def refresh_hosted(self, old: HostedRecord, request: Message, patience: Patience = NO_REPEATS) -> None:
+    def refresh_hosted(self, old: HostedRecord, request: Message, patience: Patience = NO_RETRIES) -> None:
         try:
             new = self._accepted_hosted(self._post_token(old, patience), old.id)
         except LicenseError as error:
@@ -203,7 +203,7 @@ class Activations:
             raise Denied("LICENSE_KEY_INVALID", f"A license key has 1 to {KEY_BYTES_MAX} bytes. Check what was typed.")
         return {"licActivation": 1, "key": key, **self._product, "hosted": True}
 
-    def _post_token(self, record: AnyRecord, patience: Patience = NO_REPEATS) -> bytes:
+    def _post_token(self, record: AnyRecord, patience: Patience = NO_RETRIES) -> bytes:
         body = {"token": record.fields["token"], "vendorKeys": self._product["vendorKeys"]}
         if isinstance(record, Record):
             with suppress(LicenseError):
@@ -244,7 +244,7 @@ class Activations:
         if isinstance(record, HostedRecord):
             attempt = Attempt(self.records.attempts.read(record.id), record.fields, self._clock().wall_ms)
             return Activation(record.id, licensee, paid_until, None, False, attempt.problem, is_hosted=True)
-        is_urgent = record.is_spent or record.read_at_ms >= record.time_ms("urgentAtMs")
+        is_urgent = record.is_expired or record.read_at_ms >= record.time_ms("urgentAtMs")
         is_running_out = is_urgent and record.is_paid_after(record.time_ms("fileEndsAtMs"))
         file_ends_at = utc_time(record.fields.get("fileEndsAtMs"))
         return Activation(record.id, licensee, paid_until, file_ends_at, is_running_out, record.attempt.problem)

@@ -23,7 +23,7 @@ from .errors import LicenseError
 
 if TYPE_CHECKING:
     from ._activations import Activation, Activations
-    from ._repeats import Patience
+    from ._retries import Patience
 
 
 class AsyncClient:
@@ -120,7 +120,7 @@ class AsyncClient:
         return str((await self._ask(self._client._install_call(text), None))["path"])
 
     async def activate(self, key: str) -> Activation:
-        """See `Client.activate`. A cancelled task does not stop a request to the vendor's service, only its repeats."""
+        """See `Client.activate`. A cancelled task does not stop a request to the vendor's service, only its retries."""
         return await self._with_patience(lambda calls, patience: calls.activate(key, patience))
 
     async def activations(self) -> list[Activation]:

@@ -29,7 +29,7 @@ class BorrowFile:
         self.make_locks()
 
     def make_locks(self) -> None:
-        # Held during a whole borrow or return. Two at once would both find the file empty, and borrow twice.
+        # Held during a whole borrow or return. Two concurrent ones would both find the file empty, and borrow twice.
         self.transaction = threading.RLock()
         # Held from reading the file until writing it.
         self.update = threading.RLock()

@@ -48,8 +48,8 @@ def ends_of(duration: float | None, until: datetime | None) -> Message:
 
 
 class Ask(Protocol):
-    def __call__(self, body: Message, lender: str | None = None, /) -> Message:
-        """Sends a request to the leader, and returns the answer. See `Call.lender`."""
+    def __call__(self, body: Message, issuer_key: str | None = None, /) -> Message:
+        """Sends a request to the leader, and returns the answer. See `Call.issuer_key`."""
 
 
 class Borrowing:
@@ -84,7 +84,7 @@ class Borrowing:
             for stop in list(file.users):
                 stop()
             try:
-                self._ask({"t": "return", "borrow": borrow}, _lender_of(before))
+                self._ask({"t": "return", "borrow": borrow}, _issuer_key_of(before))
             except LicenseError as error:
                 if error.details.get("reason") != NOT_RETURNABLE:
                     raise
@@ -116,7 +116,7 @@ class Borrowing:
             with file.update:
                 file.save(returning)
         except LicenseError:
-            # A full disk still allows a rename. Other clients don't find that file, so a server must be within reach.
+            # A full disk still allows a rename. Other clients don't find that file, so a server must be reachable.
             self._servers_ms()
             with file.update:
                 file.move_to(file.aside)
@@ -213,7 +213,7 @@ class Borrowing:
                 raise
 
 
-def _lender_of(stored: Message) -> str | None:
+def _issuer_key_of(stored: Message) -> str | None:
     """The token need not verify, since the vendor may have retired the key of a borrow whose return is pending."""
     with suppress(KeyError, RecursionError, TypeError, ValueError):
         return str(json.loads(stored["token"])["server"])

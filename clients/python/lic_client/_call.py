@@ -58,7 +58,7 @@ class Call:
         # How many abandoned checkouts had got seats when this request began. A further one may cause its denial.
         self.displacements = 0
         # For a return: the key of the server that has signed the borrow, if the file has a token.
-        self.lender: str | None = None
+        self.issuer_key: str | None = None
 
     @property
     def was_sent(self) -> bool:

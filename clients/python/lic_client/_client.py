@@ -71,7 +71,7 @@ class Client(ActivationCalls):
         proxy: An HTTP proxy to connect through, as `http://[user:password@]host:port`.
         booking: The key of a scheduler's booking, from which checkouts take their seats. By default the variable
             `LIC_BOOKING`; False ignores that.
-        close_at_exit: False doesn't tell the servers of the program's exit, so only `close` frees the seats at once.
+        close_at_exit: False doesn't tell the servers of the program's exit, so only `close` frees the seats promptly.
         local_licenses: Accepts licenses without servers and searches the vendor's license directories. Such licenses
             are easier to abuse.
         trial: The text of a license without servers. It is the last source, unless the vendor has a setting.
@@ -373,9 +373,9 @@ class Client(ActivationCalls):
         from ._borrow_file import borrow_file
         from ._borrowing import Borrowing
 
-        def ask(body: Message, lender: str | None = None) -> Message:
+        def ask(body: Message, issuer_key: str | None = None) -> Message:
             call = Call(body, self._timeout_s)
-            call.lender = lender
+            call.issuer_key = issuer_key
             return self._ask(call, lambda answer: answer)
 
         if refusal := self._runner.refusal():

@@ -32,7 +32,7 @@ WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 
 
 class SocketConnection:
-    """It connects at once, and reports to its link in the loop's thread. No method raises."""
+    """It connects immediately, and reports to its link in the loop's thread. No method raises."""
 
     def __init__(self, loop: Loop, names: Names, proxy: Proxy | None, address: Address, link: Listener) -> None:
         self._loop, self._names, self._proxy, self._address, self._link = loop, names, proxy, address, link

@@ -47,7 +47,7 @@ class Source(NamedTuple):
 Entitlements = dict[str, list[Source]]
 
 
-def in_force(files: Sequence[Message]) -> list[Message]:
+def active_files(files: Sequence[Message]) -> list[Message]:
     """The files that no other file supersedes."""
     superseded = {one for file in files for one in file.get("supersedes", ())}
     return [file for file in files if file["id"] not in superseded]
@@ -56,7 +56,7 @@ def in_force(files: Sequence[Message]) -> list[Message]:
 def entitlements_of(files: Sequence[Message], first_use_ms: float = math.inf) -> Entitlements:
     """Raises ValueError for entries that don't add up: the terms of one file would apply to the seats of another."""
     pools: dict[object, Pool] = {}
-    for file in in_force(files):
+    for file in active_files(files):
         for terms in _unpacked(file["features"]):
             key = (terms["name"], parse_version(terms["version"]))
             pool = pools.setdefault(key, Pool(key, terms, []))

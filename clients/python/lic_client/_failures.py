@@ -41,16 +41,16 @@ class Failures(dict[Source, LicenseError]):
     def __init__(self, sources: Sources) -> None:
         self._sources, self._vendor = sources, sources.site.vendor
 
-    def spent_of(self, records: Sequence[Record]) -> dict[Source, Record]:
-        """The spent activations that have failed as `EXPIRED` or unusable."""
-        by_path = {one.path("lic"): one for one in records if one.is_spent}
+    def expired_of(self, records: Sequence[Record]) -> dict[Source, Record]:
+        """The expired activations that have failed as `EXPIRED` or unusable."""
+        by_path = {one.path("lic"): one for one in records if one.is_expired}
         denials = (one for one, why in self.items() if one.error or why.code == "EXPIRED")
         return {one: by_path[one.name.path] for one in denials if one.name.path in by_path}
 
     def lacking_of(self, records: Sequence[Record]) -> list[Record]:
-        """The activations that are not spent, and have denied what a purchase could add."""
+        """The activations that are not expired, and have denied what a purchase could add."""
         paths = {one.name.path for one, why in self.items() if one.local and why.code in _PURCHASABLE}
-        return [one for one in records if not one.is_spent and one.path("lic") in paths]
+        return [one for one in records if not one.is_expired and one.path("lic") in paths]
 
     @property
     def trial_use(self) -> int:
@@ -73,7 +73,7 @@ class Failures(dict[Source, LicenseError]):
         return is_full and all(why.code != "WAIT_OVER" for why in self.values())
 
     @property
-    def possible_lenders(self) -> list[Source]:
+    def possible_issuers(self) -> list[Source]:
         """The servers that may have lent a borrow, and may answer a later call about it."""
 
         def is_ruled_out(why: LicenseError) -> bool:
@@ -93,8 +93,8 @@ class Failures(dict[Source, LicenseError]):
 
     def _expiry(self, source: Source) -> LicenseError:
         """Says what the user can do (docs/reference/activation.md, Advice in errors)."""
-        site, spent = self._sources.site, self.spent_of(self._sources.activated)
-        ended = {one: record for one, record in spent.items() if one.local}
+        site, expired = self._sources.site, self.expired_of(self._sources.activated)
+        ended = {one: record for one, record in expired.items() if one.local}
         source = min(ended, key=lambda one: "refusal" in ended[one].attempt, default=source)
         message = (error := self[source]).message
         if source in ended and "code" in (attempt := ended[source].attempt):

@@ -10,7 +10,7 @@ from ._log import DEBUG
 from ._trust import distrust
 from .errors import NotTrusted
 
-# A stand-by may apply a reload later than it relays the first grant under the new license.
+# A standby may apply a reload later than it relays the first grant under the new license.
 RELAY_LAG_S = 0.5
 RETRY_S_MIN, RETRY_S_MAX = 0.1, 1
 

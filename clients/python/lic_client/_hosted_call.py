@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 # How long a call waits for all records that are due, and for all that may be outdated.
 DUE_WAIT_S, OUTDATED_WAIT_S = 1, 5
-# The wait for the first record of the key in a variable, beyond the time for repeats. A request ends sooner.
+# The wait for the first record of the key in a variable, beyond the time for retries. A request ends sooner.
 FIRST_WAIT_S = 60
 
 

@@ -25,7 +25,7 @@ from ._refresh_attempts import (
     request_for,
 )
 from ._refresh_cause import Cause
-from ._repeats import NO_REPEATS, Fault, Patience
+from ._retries import NO_RETRIES, Fault, Patience
 from ._settings import key_variable
 from ._shared_file import process_id
 from ._threads import no_resources
@@ -163,7 +163,7 @@ class HostedKey(ABC):
 
     def _patience(self, cause: Cause) -> Patience:
         if cause is Cause.WANTED:
-            return NO_REPEATS
+            return NO_RETRIES
         return Patience(0, faults=(), is_hurried=True, has_lost_seat=self.has_lost_seat)
 
     @abstractmethod
@@ -269,7 +269,7 @@ class VariableKey(HostedKey):
     def _patience(self, cause: Cause) -> Patience:
         if self.record is not None:
             return super()._patience(cause)
-        return Patience(self._parts.timeout_s, lambda: bool(self.waiting), (Fault.PASSING, Fault.CONNECTION_REFUSED))
+        return Patience(self._parts.timeout_s, lambda: bool(self.waiting), (Fault.TRANSIENT, Fault.CONNECTION_REFUSED))
 
 
 class HostedKeys:

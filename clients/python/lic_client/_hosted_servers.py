@@ -125,8 +125,8 @@ class _Dial:
     def __init__(self, servers: HostedServers, dialler: Dialler, address: Address, link: Link) -> None:
         self._servers, self._dialler, self.address, self.link = servers, dialler, address, link
         choice = servers.choices[address]
-        self._has_two_ways = choice.variable is not None
-        self._untried = [choice.proxy, None] if self._has_two_ways else [choice.proxy]
+        self._has_two_routes = choice.variable is not None
+        self._untried = [choice.proxy, None] if self._has_two_routes else [choice.proxy]
         if servers.ways.prefers_direct:
             self._untried.reverse()
         self._began_at = dialler.clock().monotonic
@@ -173,7 +173,7 @@ class _Dial:
         self._winner = winner
         self.may_be_back = self.address in self._servers.failed_dials
         self._servers.failed_dials.discard(self.address)
-        if self._has_two_ways:
+        if self._has_two_routes:
             # Until a welcome says otherwise, this way may lead to a proxy that inspects TLS.
             self._servers.ways.prefers_direct = winner.proxy is not None
         self._untried.clear()
@@ -190,7 +190,7 @@ class _Dial:
         # The link has raised unless the first message is a verified welcome.
         if is_first:
             self._servers.outcomes = dict.fromkeys(self._servers.outcomes, Outcome.REACHED)
-            if self._has_two_ways:
+            if self._has_two_routes:
                 self._servers.ways.prefers_direct = leg.proxy is None
 
     def failed(self, leg: _Leg, error: Exception) -> None:
@@ -198,7 +198,7 @@ class _Dial:
             self._try_next()
         elif leg is self._winner or all(one.failure for one in self._legs):
             self._note(error)
-            self.link.fail(error if leg is self._winner or not self._has_two_ways else self._both_causes())
+            self.link.fail(error if leg is self._winner or not self._has_two_routes else self._both_causes())
 
     def _note(self, error: Exception) -> None:
         outcomes = self._servers.outcomes

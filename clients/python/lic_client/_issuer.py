@@ -9,7 +9,7 @@ from .errors import NotTrusted
 
 
 class License(NamedTuple):
-    """The verified license files of a triad. `ids` are those in force."""
+    """The verified license files of a triad. `ids` are those in effect."""
 
     hash: str
     server_keys: frozenset[str]

@@ -54,7 +54,7 @@ class Lease:
 
     @property
     def extension_s(self) -> float:
-        """The extension in force. Only the client's thread may read it."""
+        """The active extension. Only the client's thread may read it."""
         return 0 if self._start is None else max(0, self._start.monotonic - self._confirmed_at)
 
     def confirm(self, sent: Instant, extension_s: float) -> None:

@@ -11,7 +11,7 @@ from ._host_facts import host_facts, host_id_clause
 from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
 from ._local_license import Holder, LocalLicense
 from ._settings import Setting, Site
-from ._sources import Source, Sources, sources_of, without_repeats
+from ._sources import Source, Sources, sources_of, without_duplicates
 from ._terms import start_ms
 from ._text_files import content_of, is_activated_file, license_files_in
 from .errors import LicenseError
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from ._refresher import Refresher
 
 DIRECTORY_FILES_MAX = 256
-# These errors say nothing about a file, so what was read before stays in force.
+# These errors say nothing about a file, so what was read before stays active.
 _OUTAGES = "EMFILE ENFILE ENOMEM EAGAIN EBUSY EIO ESTALE ETIMEDOUT ENOTCONN EHOSTDOWN EHOSTUNREACH ENETUNREACH".split()
 
 # The thread of the files must import nothing, during which a fork would inherit a lock.
@@ -69,7 +69,7 @@ class LicenseFiles(Sources):
         in_directories, *others = (sources_of(setting, self._sources_in(ones, latest)) for setting, ones in found)
         hosted = [Source(SERVER, hosted=key) for key in self._hosted.scan()] if self._hosted else []
         sources = [*in_directories, *hosted, *(one for ones in others for one in ones)]
-        self.current, self.activated = without_repeats(sources), activated
+        self.current, self.activated = without_duplicates(sources), activated
 
     def _sources_in(self, found: _Found, latest: dict[str, Usable]) -> list[Source]:
         sources = []

@@ -9,7 +9,7 @@ from hashlib import sha256
 from typing import Callable, Iterator, Sequence
 
 from ._encoding import Message, canonical, from_base64url, unique_keys
-from ._entitlements import entitlements_of, in_force
+from ._entitlements import active_files, entitlements_of
 from ._issuer import License
 from .errors import LicenseError
 
@@ -98,7 +98,7 @@ def _combine(files: list[Message], license_hash: str) -> License:
     [(_, keys), *others] = {(file["vendor"], frozenset(one["key"] for one in file["servers"])) for file in files}
     if others or len({file["id"] for file in files}) < len(files):
         raise LicenseError("LICENSE_SET", "its license files repeat an id, or differ in their vendor or servers")
-    ids = frozenset(file["id"] for file in in_force(files))
+    ids = frozenset(file["id"] for file in active_files(files))
     if not ids:
         raise LicenseError("LICENSE_SET", "each of its license files is superseded by another")
     supersedes = frozenset(one for file in files for one in file.get("supersedes", ()))

@@ -83,7 +83,7 @@ class Dialler(NamedTuple):
 
 
 class Link:
-    """It dials at once, and passes the verified welcome and all later messages to `on_message`.
+    """It dials immediately, and passes the verified welcome and all later messages to `on_message`.
 
     Whatever a server sends or fails to send, the link closes and has a `failure`.
     """

@@ -121,7 +121,7 @@ _GRANT = _object(
 _CONSUMPTION = _object({"resetsAtMs": is_number, "takes": _TAKES}, left=is_number, **_GIVEN)
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
 _HINT = _object(key=_text, addresses=_list(_text))
-_CROWD = {"returnOverMs": _duration, "spreadOverMs": _duration}
+_STORM = {"returnOverMs": _duration, "spreadOverMs": _duration}
 _TRIED = {"sources": _list(_object(code=_text))}
 # Only a denial leaves no session, and so has epoch 0.
 _OF_SESSION = {"seq": _whole(), "epoch": _whole(1)}
@@ -134,7 +134,7 @@ _BY_TYPE: dict[str, Check] = {
         server=_object(key=_text, name=_text),
         state=_text,
         term=_whole(),
-        settings=_object(_CROWD, repeatAfterMs=_duration, leaseMs=_duration),
+        settings=_object(_STORM, repeatAfterMs=_duration, leaseMs=_duration),
     ),
     "control": _object(state=_text, term=_whole(), control=_or_null(_HINT)),
     "granted": _object({"more": _list(_GRANT)}, grant=_GRANT, licenseHash=_text, **_OF_SESSION),
@@ -151,7 +151,7 @@ _BY_TYPE: dict[str, Check] = {
         queue=_list(_object({"position": _whole()}, checkoutSeq=_whole())),
         ended=_ENDS,
     ),
-    "heartbeatAnswer": _object(_CROWD, number=_whole(), leaseMs=_duration, ending=_ENDS),
+    "heartbeatAnswer": _object(_STORM, number=_whole(), leaseMs=_duration, ending=_ENDS),
     "heartbeatRefused": _object(number=_whole(), code=_text),
     "ending": _object(grants=_ENDS),
     "ended": _object(grants=_ENDS),

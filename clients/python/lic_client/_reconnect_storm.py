@@ -13,7 +13,7 @@ WELCOME_WAIT_S, WELCOME_WAIT_S_MIN = 3, 1
 LAST_TRIES_S_MAX = 15
 
 
-class Crowd(NamedTuple):
+class ReconnectStorm(NamedTuple):
     """What a server announces while many clients are connected."""
 
     # How long the next server needs for all of them.
@@ -39,6 +39,6 @@ def last_tries_in_s(lease: LeaseSpan) -> float:
     return lease.left_s - min(lease.length_s / 4, LAST_TRIES_S_MAX)
 
 
-def crowd_in(announcement: Message) -> Crowd:
+def storm_in(announcement: Message) -> ReconnectStorm:
     """Reads the settings of a welcome, or the answer to a heartbeat."""
-    return Crowd(announcement.get("returnOverMs", 0) / 1000, announcement.get("spreadOverMs", 0) / 1000)
+    return ReconnectStorm(announcement.get("returnOverMs", 0) / 1000, announcement.get("spreadOverMs", 0) / 1000)

@@ -126,7 +126,7 @@ class Refresher:
         has_waited = False
         while True:
             flight.awaited_until, (seen, record) = -math.inf, self._records.with_attempt(flight.id)
-            if record is None or not record.is_spent or (has_waited and "code" in record.attempt):
+            if record is None or not record.is_expired or (has_waited and "code" in record.attempt):
                 return
             if not record.attempt.is_running and self._request(record, seen, self._clock()):
                 return

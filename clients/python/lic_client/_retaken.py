@@ -86,8 +86,8 @@ class Retaken(Held):
             self.attempt, self._retry_at = None, self.clock().monotonic + RETRY_S
             # An ended trial's error comes before that of servers which may be back soon.
             is_outage = any(one["code"] == "NO_SERVER" for one in result.details.get("sources", ()))
-            spent = (one for one in self._sources.activated if one.is_spent)
-            may_return = result.code == "EXPIRED" and any(one.is_paid_after(one.read_at_ms) for one in spent)
+            expired = (one for one in self._sources.activated if one.is_expired)
+            may_return = result.code == "EXPIRED" and any(one.is_paid_after(one.read_at_ms) for one in expired)
             if result.code in FINAL_DENIALS and not is_outage and not may_return:
                 self.end(self.current.ended or "reclaimed", result.message)
         elif attempt.seats:

@@ -1,4 +1,4 @@
-"""Decides when a request to the vendor's service is repeated (docs/reference/activation.md, Requests)."""
+"""Decides when a request to the vendor's service is retried (docs/reference/activation.md, Requests)."""
 
 from __future__ import annotations
 
@@ -8,15 +8,15 @@ from typing import Callable, NamedTuple
 
 from ._encoding import random_fraction
 
-PASSING_STATUSES = (429, 502, 503, 504)
-PAUSE_S_MIN, PAUSE_S_MAX, JITTER = 0.25, 2, 1 / 4
+TRANSIENT_STATUSES = (429, 502, 503, 504)
+BACKOFF_S_MIN, BACKOFF_S_MAX, JITTER = 0.25, 2, 1 / 4
 
 
 class Fault(Enum):
-    # One of `PASSING_STATUSES`, or a connection that broke.
-    PASSING = auto()
+    # One of `TRANSIENT_STATUSES`, or a connection that broke.
+    TRANSIENT = auto()
     CONNECTION_REFUSED = auto()
-    LASTING = auto()
+    PERMANENT = auto()
 
 
 class Failure(NamedTuple):
@@ -30,21 +30,21 @@ class Failure(NamedTuple):
 
 
 class Patience(NamedTuple):
-    """A repeat begins only within `limit_s` of the first request, and only while the result `is_wanted`."""
+    """A retry begins only within `limit_s` of the first request, and only while the result `is_wanted`."""
 
     limit_s: float
     is_wanted: Callable[[], bool] = lambda: True
-    faults: tuple[Fault, ...] = (Fault.PASSING,)
+    faults: tuple[Fault, ...] = (Fault.TRANSIENT,)
     # For a refresh in the background: a request that a dead network has swallowed must soon make way for the next.
     is_hurried: bool = False
     has_lost_seat: bool = False
 
-    def pause_s(self, failure: Failure, repeats: int, elapsed_s: float) -> float | None:
-        """The pause before the next request, after so many `repeats`. None if the failure stands."""
-        pause_s: float = min(PAUSE_S_MIN * 2 ** min(repeats, 10), PAUSE_S_MAX) * (1 + JITTER * random_fraction())
+    def backoff_s(self, failure: Failure, retries: int, elapsed_s: float) -> float | None:
+        """The backoff before the next request, after so many `retries`. None if the failure stands."""
+        backoff_s: float = min(BACKOFF_S_MIN * 2 ** min(retries, 10), BACKOFF_S_MAX) * (1 + JITTER * random_fraction())
         if re.fullmatch("[0-9]+", failure.retry_after):
-            pause_s = max(pause_s, float(failure.retry_after))
-        return pause_s if failure.fault in self.faults and elapsed_s + pause_s <= self.limit_s else None
+            backoff_s = max(backoff_s, float(failure.retry_after))
+        return backoff_s if failure.fault in self.faults and elapsed_s + backoff_s <= self.limit_s else None
 
 
-NO_REPEATS = Patience(0, faults=())
+NO_RETRIES = Patience(0, faults=())

@@ -42,7 +42,7 @@ class Route:
         self.state = RouteState(call, parts.clock, partial(on_update, self))
         self._kind: str = call.body["t"]
         self._needs_servers = self._kind not in LOCAL_KINDS
-        self._seeks_lender = self._kind in ("return", "present")
+        self._seeks_issuer = self._kind in ("return", "present")
         # Whether an error has ruled out all further attempts.
         self._is_over = False
         self._hosted = HostedCall(self.state, parts)
@@ -87,8 +87,8 @@ class Route:
         # A scan for another call may find a new file meanwhile.
         tried = sources.activated
         result = yield from self._try_sources()
-        if self._may_repeat(result) and (spent := self._failures.spent_of(tried)):
-            flights = refresher.for_denied(spent.values(), awaited)
+        if self._may_repeat(result) and (expired := self._failures.expired_of(tried)):
+            flights = refresher.for_denied(expired.values(), awaited)
             awaited += flights
             yield from self._await(flights, REFRESH_WAIT_S)
             if self._has_news(tried):
@@ -128,8 +128,8 @@ class Route:
         self._failures.clear()
         self.state.readers.clear()
         sources = [one for one in self._parts.sources.current if one.name == SERVER or not self._needs_servers]
-        if self._seeks_lender and sources:
-            return (yield from self._ask_lender(sources))
+        if self._seeks_issuer and sources:
+            return (yield from self._ask_issuer(sources))
         outages = {one: why for one in sources if (why := self._outage_of(one))}
         result = yield from self._walk(sources, outages)
         if result is None and outages and not (self._answers or self.state.is_polling):
@@ -144,17 +144,17 @@ class Route:
         site = self._parts.sources.site
         return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
 
-    def _ask_lender(self, sources: list[Source]) -> Steps[Result]:
-        """Servers confirm the return of a borrow that they don't know, so only the lender's answer ends the search."""
+    def _ask_issuer(self, sources: list[Source]) -> Steps[Result]:
+        """Servers confirm the return of a borrow that they don't know, so only the issuer's answer ends the search."""
         sources = sorted(sources, key=lambda one: (self._outage_of(one) is not None, one.hosted is None))
         result = yield from self._walk(sources, {})
         if result is None:
             result = yield from self._review_hosted(sources)
         if result is not None:
             return result
-        unreached = self._failures.possible_lenders
-        # A request that has got no token must not block its file for good.
-        if self._answers and (self.call.lender is None or not unreached):
+        unreached = self._failures.possible_issuers
+        # A request that has got no token must not block its file forever.
+        if self._answers and (self.call.issuer_key is None or not unreached):
             return {}
         if self._failures:
             return self._failures.most_telling(unreached)
@@ -201,15 +201,15 @@ class Route:
             self._failures[source] = with_origin(source, result)
             self._is_over = was_asked and self._is_final(source, result)
             return self._is_over
-        goes_on = self._kind in ("features", "health") or (self._kind == "return" and not self._has_lender_answered)
+        goes_on = self._kind in ("features", "health") or (self._kind == "return" and not self._has_issuer_answered)
         if goes_on:
             self._answers[source] = result
         return not goes_on
 
     @property
-    def _has_lender_answered(self) -> bool:
+    def _has_issuer_answered(self) -> bool:
         issuer = self.state.issuer
-        return issuer is not None and any(self.call.lender in one.server_keys for one in issuer.licenses)
+        return issuer is not None and any(self.call.issuer_key in one.server_keys for one in issuer.licenses)
 
     def _may_use(self, source: Source) -> Steps[bool]:
         if source in self._failures:
@@ -228,7 +228,7 @@ class Route:
         if self._kind == "consume":
             may_have_counted = self.state.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
             return may_have_counted or error.code == "UPGRADE_REQUIRED"
-        if self._seeks_lender:
+        if self._seeks_issuer:
             return error.code == "BORROW_REFUSED" and error.details.get("reason") != "BORROW_OTHER_TRIAD"
         if error.code in NOT_LICENSED:
             # The next hosted key, or other servers, may have the feature.

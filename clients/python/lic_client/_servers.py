@@ -94,7 +94,7 @@ class Servers:
         self._second.review(self._silent)
 
     def best(self, current: Link | None, may_relay: bool) -> Link | None:
-        """The leader with the highest term, else a stand-by that relays to it."""
+        """The leader with the highest term, else a standby that relays to it."""
         usable = [link for link in self.links if link.is_in_control or (may_relay and link.view.get("relays"))]
         if not usable:
             return None
@@ -237,7 +237,7 @@ class Servers:
         return Unavailable("NO_SERVER", f"No license server could be reached. {tried}", details)
 
     def _answering(self, silent: Link | None) -> list[Link]:
-        """Stand-bys owe no answer, so the connections to those of a silent leader may be dead too."""
+        """Standbys owe no answer, so the connections to those of a silent leader may be dead too."""
         silent_terms = {server.silent_term for server in self._servers.values()}
         if silent is not None and silent.is_in_control:
             silent_terms.add(silent.view["term"])

@@ -57,7 +57,8 @@ class Session:
         # How long the last answer of this server took.
         self.round_trip_s = 0.0
         self._default_lease_s = 60.0
-        # Only the answer to a heartbeat names the lease of a queue entry, so one is sent at once for each new entry.
+        # Only the answer to a heartbeat names the lease of a queue entry, so one is sent immediately for each new
+        # entry.
         self._queue_lease_s, self._has_new_entry = math.inf, False
         self._last_id = self._last_repeat_id = self._last_heartbeat = 0
         self._pause_s, self._paused_until = PAUSE_S_MIN, -math.inf

@@ -46,7 +46,7 @@ class Sources:
         # With the option `activation`: what refreshes the activations, and their records at the last scan.
         self.refresher: Refresher | None = None
         self.activated: Sequence[Record] = []
-        self.current = without_repeats([source for one in site.settings for source in sources_of(one, [])])
+        self.current = without_duplicates([source for one in site.settings for source in sources_of(one, [])])
 
     def scan(self) -> None:
         """Looks for new, changed and removed license files."""
@@ -64,7 +64,7 @@ def sources_of(setting: Setting, in_files: Sequence[Source]) -> list[Source]:
     return [one._replace(is_fallback=setting.is_fallback) for one in sources]
 
 
-def without_repeats(sources: Sequence[Source]) -> list[Source]:
+def without_duplicates(sources: Sequence[Source]) -> list[Source]:
     firsts: dict[object, Source] = {}
     for one in sources:
         firsts.setdefault(frozenset(one.addresses) or one.local or one.hosted or (one.name, str(one.error)), one)

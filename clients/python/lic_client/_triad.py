@@ -8,7 +8,7 @@ from typing import Callable, NamedTuple
 from ._addresses import Address
 from ._blocked_time import CHECK_EVERY_S, NOTABLE_S_MIN
 from ._call import Call
-from ._crowd import Crowd, crowd_in, last_tries_in_s
+from ._reconnect_storm import ReconnectStorm, storm_in, last_tries_in_s
 from ._encoding import Message
 from ._features import Feature, features_of
 from ._health import Health
@@ -25,7 +25,7 @@ from .errors import LicenseError
 
 # How often the clocks are read during a search or a resume, and while the session is served through a relay.
 TICK_S, RELAY_TICK_S = 0.05, 1
-# A stand-by is used as a relay once the search for the leader has taken this long.
+# A standby is used as a relay once the search for the leader has taken this long.
 RELAY_AFTER_S = 1
 # While a call waits, the next server is dialled if one that has accepted a connection sends no welcome for this long.
 HANDSHAKE_WAIT_S_URGENT = 3
@@ -58,7 +58,7 @@ class Triad:
         self._term = 0
         self._search_from: float | None = None
         self._has_had_server = False
-        self._crowd = Crowd()
+        self._storm = ReconnectStorm()
         self._silence = Silence(session, timeout_s)
         self._given_up: _GivenUp | None = None
         self._given_up_at = -math.inf
@@ -180,7 +180,7 @@ class Triad:
         self._servers = Servers(addresses, dialler, self._receive)
         self._outage = None
         self._has_had_server = False
-        self._crowd = Crowd()
+        self._storm = ReconnectStorm()
         self._search_from = None
 
     def stop(self) -> None:
@@ -211,7 +211,7 @@ class Triad:
         self._silence.note_message(self._clock().monotonic)
         self._session.receive(message)
         if message["t"] == "heartbeatAnswer":
-            self._crowd = crowd_in(message)
+            self._storm = storm_in(message)
         if self._session.waiting_since == math.inf:
             self._silence.note_all_answered()
 
@@ -293,7 +293,7 @@ class Triad:
             self._log(DEBUG, f"using the license server {link.welcome['server']['name']}")
             link.has_carried_session = True
             self._silence.note_message(now)
-            self._crowd = crowd_in(link.welcome["settings"])
+            self._storm = storm_in(link.welcome["settings"])
             self._session.connected(link.welcome, link.issuer)
             self._session.round_trip_s = min(link.welcomed_at - link.dialled_at, FIRST_RESPONSE_S_MAX)
 
@@ -311,14 +311,14 @@ class Triad:
         # A checkout in the queue is awaited too.
         is_urgent = bool(self.calls.awaited) or self._watch.is_urgent
         if self._search_from is None:
-            self._search_from = now + self._crowd.delay_s(self._session.lease_span)
+            self._search_from = now + self._storm.delay_s(self._session.lease_span)
         if is_urgent or self._lost_since <= now or self._watch.is_searching:
             self._search_from = min(self._search_from, now)
         # Any survivor may win the election. A reconnect storm keeps its stagger (guarantee B4 Gradual reconnects).
-        if self.calls.awaited and self._has_had_server and self._crowd.return_over_s == 0:
+        if self.calls.awaited and self._has_had_server and self._storm.return_over_s == 0:
             self._servers.dial_in_parallel(now)
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
-            calm_s = self._crowd.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
+            calm_s = self._storm.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
             # The first redial is due when the last tries begin, unless the search has only just begun.
             since = max(self._search_from, now + last_tries_in_s(self._session.lease_span) - LOST_REDIAL_S)

@@ -24,7 +24,7 @@ from ._encoding import Message
 from ._fork_guard import ForkGuard
 from ._names import Names
 from ._proxy import LOOPBACK, USER_AGENT, Proxy, choose_proxy
-from ._repeats import NO_REPEATS, PASSING_STATUSES, Failure, Fault, Patience
+from ._retries import NO_RETRIES, TRANSIENT_STATUSES, Failure, Fault, Patience
 from .errors import Denied, Unavailable
 
 REQUEST_S_MAX, SITE_PROXY_S_MAX, ANSWER_BYTES_MAX, TARGET_CHARACTERS_MAX = 30, 15, 4 * 1024 * 1024, 200
@@ -69,16 +69,16 @@ class VendorService:
         self._names = Names(self._guard)
         self._way = choose_proxy(self._address, proxy)
 
-    def post(self, path: str, body: Message, patience: Patience = NO_REPEATS) -> bytes:
+    def post(self, path: str, body: Message, patience: Patience = NO_RETRIES) -> bytes:
         """Returns an answer with status 200. Raises the service's refusal, or `ACTIVATION_UNAVAILABLE`."""
-        began_at, repeats = time.monotonic(), itertools.count()
+        began_at, retries = time.monotonic(), itertools.count()
         request_s = HURRIED_REQUEST_S_MAX if patience.is_hurried else REQUEST_S_MAX
         while True:
             stream = _Stream(self._names, self._guard, self.closed, request_s)
             if isinstance(result := self._request(stream, path, body), bytes):
                 return result
-            pause_s = patience.pause_s(result, next(repeats), time.monotonic() - began_at)
-            if pause_s is None or not self._pause(pause_s, patience):
+            backoff_s = patience.backoff_s(result, next(retries), time.monotonic() - began_at)
+            if backoff_s is None or not self._pause(backoff_s, patience):
                 advice = [SIGN_IN_ADVICE] if result.suggests_sign_in else []
                 if not stream.has_answer:
                     advice.append(self._way.advice)
@@ -94,9 +94,9 @@ class VendorService:
         with self._guard.lock:
             self._guard.close()
 
-    def _pause(self, pause_s: float, patience: Patience) -> bool:
+    def _pause(self, backoff_s: float, patience: Patience) -> bool:
         """Returns False if the client was closed or the call was cancelled meanwhile."""
-        until = time.monotonic() + pause_s
+        until = time.monotonic() + backoff_s
         while patience.is_wanted() and not self.closed.wait(POLL_S):
             if time.monotonic() >= until:
                 return True
@@ -119,7 +119,7 @@ class VendorService:
             result = _failure_of(error)
         except (http.client.HTTPException, ValueError) as error:
             # The error's text may quote the answer, and so an echo of the key.
-            fault = Fault.PASSING if stream.has_ended else Fault.LASTING
+            fault = Fault.TRANSIENT if stream.has_ended else Fault.PERMANENT
             result = Failure(fault, f"the HTTP exchange failed ({type(error).__name__})")
         if isinstance(result, bytes) or at_proxy is None:
             return result
@@ -138,10 +138,10 @@ class VendorService:
         with connection.getresponse() as response:
             stream.has_answer, has_whole_head = True, not stream.has_ended
             if len(answer := response.read(ANSWER_BYTES_MAX + 1)) > ANSWER_BYTES_MAX:
-                return Failure(Fault.LASTING, f"its response exceeds {ANSWER_BYTES_MAX} bytes")
+                return Failure(Fault.PERMANENT, f"its response exceeds {ANSWER_BYTES_MAX} bytes")
         # `length` counts the announced bytes that have not arrived.
         if response.length or not has_whole_head:
-            return Failure(Fault.PASSING, "the connection was closed before the response was complete")
+            return Failure(Fault.TRANSIENT, "the connection was closed before the response was complete")
         if response.status == 200:
             return answer
         refusal = object_in(answer).get("error")
@@ -150,8 +150,8 @@ class VendorService:
         if response.status // 100 == 3 and (location := response.getheader("Location")):
             target = urljoin(self._url.rstrip("/") + path, "".join(filter(str.isprintable, location)))
             shown = re.sub("(?<=//)[^/?#]*@|[?#].*", "", target)[:TARGET_CHARACTERS_MAX]
-            return Failure(Fault.LASTING, f"it redirects to {shown}", suggests_sign_in=True)
-        fault = Fault.PASSING if response.status in PASSING_STATUSES else Fault.LASTING
+            return Failure(Fault.PERMANENT, f"it redirects to {shown}", suggests_sign_in=True)
+        fault = Fault.TRANSIENT if response.status in TRANSIENT_STATUSES else Fault.PERMANENT
         retry_after = response.getheader("Retry-After", "").strip()
         return Failure(fault, f"it answered with status {response.status}", retry_after=retry_after)
 
@@ -162,8 +162,8 @@ def _failure_of(error: Exception) -> Failure:
     if isinstance(original, ConnectionRefusedError):
         return Failure(Fault.CONNECTION_REFUSED, cause)
     if isinstance(original, (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):
-        return Failure(Fault.PASSING, cause)
-    return Failure(Fault.LASTING, cause, suggests_sign_in=isinstance(original, ssl.SSLCertVerificationError))
+        return Failure(Fault.TRANSIENT, cause)
+    return Failure(Fault.PERMANENT, cause, suggests_sign_in=isinstance(original, ssl.SSLCertVerificationError))
 
 
 class _Stream(io.RawIOBase):

@@ -40,7 +40,7 @@ class NotTrusted(LicenseError):
 
 
 class SeatLost(LicenseError):
-    """The seat is not held: `LOST` while the servers do not answer, `ENDED` for good.
+    """The seat is not held: `LOST` while the servers do not answer, `ENDED` permanently.
 
     `GRANT_ENDED`: the seat has ended before its checkout could return it. A service should answer all three with 503.
     """

@@ -59,7 +59,7 @@ class Activated(ActivatedCase):
         other.checkin()
         self.assertEqual(seat.state, "holding")
 
-    def test_a_spent_file_is_tried_again_after_ten_seconds(self) -> None:
+    def test_an_expired_file_is_tried_again_after_ten_seconds(self) -> None:
         self.go_to(35)
         client, self.service.answer = self.product(), sending(b"<html>")
         self.assertIn("could not be refreshed", self.fails("EXPIRED", client))

@@ -42,7 +42,7 @@ class BorrowCase(unittest.TestCase):
         self.status: Message | LicenseError = {"report": {"licenseTime": "2027-01-15T08:00:00.000Z"}}
         self.borrowing = Borrowing(borrow_file(self.file), Trust(VENDOR.public), "desk", self.ask, lambda: self.now)
 
-    def ask(self, request: Message, _lender: str | None = None) -> Message:
+    def ask(self, request: Message, _issuer_key: str | None = None) -> Message:
         if request["t"] == "status":
             if isinstance(self.status, LicenseError):
                 raise self.status

@@ -1,4 +1,4 @@
-"""Many requests in flight at once."""
+"""Many requests in flight simultaneously."""
 
 from __future__ import annotations
 

@@ -119,7 +119,7 @@ class Moves(MoveCase):
         self.assertNotRegex(message, "quorum|control")
 
 
-class Lenders(MoveCase):
+class BorrowIssuers(MoveCase):
     """The hosted server has lent the seat, and the customer's own server is a further source."""
 
     def setUp(self) -> None:
@@ -132,7 +132,7 @@ class Lenders(MoveCase):
     def borrower(self, timeout: float = 1) -> Client:
         return self.activated(servers=["tcp://own.test:7411"], host="desk", timeout=timeout)
 
-    def test_a_return_and_the_next_borrow_fail_until_the_lender_has_answered(self) -> None:
+    def test_a_return_and_the_next_borrow_fail_until_the_issuer_has_answered(self) -> None:
         port, client = self.ports.pop(HOST), self.borrower()
         self.own.handlers["status"] = lambda _: {"t": "error", "code": "REFUSED", "message": "", "retryable": False}
         self.assertRaisesRegex(LicenseError, "unreachable.*NO_SERVER", client.return_borrow, self.file)
@@ -142,11 +142,11 @@ class Lenders(MoveCase):
         self.borrower(timeout=BOUND_S).return_borrow(self.file)
         self.assertEqual((self.server.next("return")["borrow"], os.path.exists(self.file)), ("b" * 22, False))
 
-    def test_no_other_source_is_needed_once_the_lender_has_answered(self) -> None:
+    def test_no_other_source_is_needed_once_the_issuer_has_answered(self) -> None:
         self.borrower(timeout=BOUND_S).return_borrow(self.file)
         self.assertEqual(self.own.connections, [])
 
-    def test_a_borrow_is_not_presented_while_its_lender_is_out_of_reach(self) -> None:
+    def test_a_borrow_is_not_presented_while_its_issuer_is_unreachable(self) -> None:
         del self.ports[HOST]
         refusal = {"code": "BORROW_REFUSED", "message": "", "details": {"reason": "BORROW_OTHER_TRIAD"}}
         self.own.handlers["present"] = lambda _: {"t": "error", "retryable": False, **refusal}

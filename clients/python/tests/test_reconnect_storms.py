@@ -15,7 +15,7 @@ from .test_scenarios import SCENARIOS, Player
 SLOW: Message = {"returnOverMs": 600_000, "spreadOverMs": 1_800_000}
 
 
-@mock.patch("lic_client._crowd.random_fraction", lambda: 1)
+@mock.patch("lic_client._reconnect_storm.random_fraction", lambda: 1)
 class LongestDelays(unittest.TestCase):
     def hold(self, **announced: object) -> Player:
         """Returns when the first heartbeat of a seat with a lease of 60 s has got an answer with these fields."""

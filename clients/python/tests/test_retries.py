@@ -12,7 +12,7 @@ from typing import Callable
 from unittest import mock
 
 from lic_client import AsyncClient, Cancelled, Client, LicenseError, Unavailable
-from lic_client._repeats import Failure, Fault, Patience
+from lic_client._retries import Failure, Fault, Patience
 
 from .desktop import local
 from .fake_server import BOUND_S
@@ -33,21 +33,23 @@ def resetting(client: socket.socket) -> None:
 
 class Pauses(unittest.TestCase):
     def test_they_double_up_to_two_seconds_and_are_lengthened_at_random(self) -> None:
-        for repeats, least_s in ((0, 0.25), (1, 0.5), (2, 1), (3, 2), (4, 2), (5000, 2)):
-            pauses = {Patience(10).pause_s(Failure(Fault.PASSING, ""), repeats, 0) or 0 for _ in range(50)}
+        for retries, least_s in ((0, 0.25), (1, 0.5), (2, 1), (3, 2), (4, 2), (5000, 2)):
+            pauses = {Patience(10).backoff_s(Failure(Fault.TRANSIENT, ""), retries, 0) or 0 for _ in range(50)}
             self.assertTrue(least_s <= min(pauses) < max(pauses) <= 1.25 * least_s, pauses)
 
-    @mock.patch("lic_client._repeats.JITTER", 0)
+    @mock.patch("lic_client._retries.JITTER", 0)
     def test_whole_seconds_of_retry_after_count_and_no_repeat_begins_after_the_limit(self) -> None:
         expected = {"3": 3, "0": 0.25, "1.5": 0.25, "-1": 0.25, "Friday": 0.25, "4": None, "9" * 5000: None}
-        for text, pause_s in expected.items():
-            self.assertEqual(Patience(10).pause_s(Failure(Fault.PASSING, "", retry_after=text), 0, 7), pause_s)
+        for text, backoff_s in expected.items():
+            self.assertEqual(Patience(10).backoff_s(Failure(Fault.TRANSIENT, "", retry_after=text), 0, 7), backoff_s)
 
 
-class Repeats(HostedCase):
+class Retries(HostedCase):
     def setUp(self) -> None:
         super().setUp()
-        self.cleanups.enter_context(mock.patch.multiple("lic_client._repeats", PAUSE_S_MIN=0.001, PAUSE_S_MAX=0.001))
+        self.cleanups.enter_context(
+            mock.patch.multiple("lic_client._retries", BACKOFF_S_MIN=0.001, BACKOFF_S_MAX=0.001)
+        )
 
     def fail_first(self, *faults: Answer) -> None:
         answers = iter(faults)

@@ -80,7 +80,7 @@ class OnVirtualTime(unittest.TestCase):
         player.do_send("$other.link", {"t": "control", "state": state, "term": 1, "control": None})
         player.do_listen(2, "ignore")
 
-    def test_a_stand_by_of_the_silent_leader_is_no_reason_to_blame_the_quorum(self) -> None:
+    def test_a_standby_of_the_silent_leader_is_no_reason_to_blame_the_quorum(self) -> None:
         self.call_beside("standby")
         self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 10_100)
 
@@ -133,7 +133,7 @@ class OnVirtualTime(unittest.TestCase):
 @mock.patch.multiple("lic_client._runner", RELEASE_WAIT_S=0, LONGER_CLOSE_S=BOUND_S)
 @mock.patch("lic_client._triad.REPLACEMENT_WAIT_S", BOUND_S)
 class Quitting(FakeServerCase):
-    """The usual wait is over at once, as after an overdue checkin."""
+    """The usual wait is over immediately, as after an overdue checkin."""
 
     def roaming_client(self) -> Client:
         """Its first connection gets no further answer."""

@@ -46,7 +46,7 @@ class Sessions(ScriptedCase):
         self.beat(ending=[{"grant": "g1", "reason": "idle"}])
         self.assertEqual((self.last["idle"], holding.ended), ([{"grant": "g1", "ms": 15_000}], "idle"))
 
-    def test_an_ended_trial_stops_no_retake_while_the_servers_are_out_of_reach(self) -> None:
+    def test_an_ended_trial_stops_no_retake_while_the_servers_are_unreachable(self) -> None:
         seat = Retaken(self.take(), {}, self.checkout(), Sources(Site([])))
         seat.current.end("reclaimed")
         for code, state in (("NO_SERVER", "lost"), ("EXPIRED", "ended")):

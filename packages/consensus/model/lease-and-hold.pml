@@ -36,7 +36,7 @@ bool isActive[3];
 /* The log: the term of its last entry, and whether the reclaim of the client's session is in it. */
 byte lastTerm[3] = 1;
 bool hasReclaim[3];
-/* At a leader: ticks since the session's last message, or since the hold was started. */
+/* At a leader: ticks since the session's last message, or since the reclaim timer was started. */
 byte silence[3];
 
 /* A heartbeat that waits for a quorum's confirmation: ticks since the client sent it, plus 1; 0 if none waits. */

@@ -6,7 +6,7 @@
 static void explain_end(const struct record *record, const struct last_attempt *last, lic_error *error) {
   text_format(error->message, sizeof error->message,
               "This machine's license file expired on %s, and could not be refreshed. %s%s",
-              date_format_day(record_spent_ms(record) - 1).text,
+              date_format_day(record_expiry_ms(record) - 1).text,
               text_equal(last->code, "ACTIVATION_UNAVAILABLE") ? "Go online, and try again. " : "", last->message);
 }
 

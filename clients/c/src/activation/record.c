@@ -104,20 +104,21 @@ bool record_put_host(struct buffer *body, lic_error *error) {
 
 int64_t record_issued_ms(const struct record *record) { return json_whole(&record->fields, "issuedAtMs"); }
 
-int64_t record_spent_ms(const struct record *record) {
+int64_t record_expiry_ms(const struct record *record) {
   if (record->is_hosted) return NEVER_MS;
   return record->is_usable ? json_whole_or(&record->fields, "fileEndsAtMs", NEVER_MS) : LONG_AGO_MS;
 }
 
-bool record_is_spent(const struct record *record, int64_t wall_ms) { return wall_ms >= record_spent_ms(record); }
+bool record_is_expired(const struct record *record, int64_t wall_ms) { return wall_ms >= record_expiry_ms(record); }
 
 bool record_is_due(const struct record *record, int64_t wall_ms) {
-  return record_is_spent(record, wall_ms) || wall_ms >= json_whole(&record->fields, "refreshAtMs");
+  return record_is_expired(record, wall_ms) || wall_ms >= json_whole(&record->fields, "refreshAtMs");
 }
 
 const struct attempt *record_expiry_among(const struct record *record, const struct attempts *attempts,
                                           int64_t wall_ms) {
-  for (const struct attempt *one = attempts->first; one != NULL && record_is_spent(record, wall_ms); one = one->next) {
+  for (const struct attempt *one = attempts->first; one != NULL && record_is_expired(record, wall_ms);
+       one = one->next) {
     bool is_own = one->kind == ATTEMPT_FILE && one->local != NULL && json_is(one->local->file, "id", record->id);
     if (is_own && record->is_usable && failure_is(&one->error, "EXPIRED")) return one;
   }
@@ -125,7 +126,7 @@ const struct attempt *record_expiry_among(const struct record *record, const str
 }
 
 const struct attempt *record_lack_among(const struct record *record, const struct attempts *attempts, int64_t wall_ms) {
-  if (record_is_spent(record, wall_ms)) return NULL;
+  if (record_is_expired(record, wall_ms)) return NULL;
   for (const struct attempt *one = attempts->first; one != NULL; one = one->next) {
     bool is_own = one->kind == ATTEMPT_FILE && one->local != NULL && json_is(one->local->file, "id", record->id);
     if (is_own && one->has_result && text_is_among(one->error.code, PURCHASABLE_DENIALS)) return one;

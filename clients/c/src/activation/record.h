@@ -40,16 +40,16 @@ bool record_put_host(struct buffer *body, lic_error *error);
 
 int64_t record_issued_ms(const struct record *record);
 
-/** From when the activation is spent: LONG_AGO_MS if its license is not usable. */
-int64_t record_spent_ms(const struct record *record);
-bool record_is_spent(const struct record *record, int64_t wall_ms);
+/** When the activation expires: LONG_AGO_MS if its license is not usable. */
+int64_t record_expiry_ms(const struct record *record);
+bool record_is_expired(const struct record *record, int64_t wall_ms);
 bool record_is_due(const struct record *record, int64_t wall_ms);
 
-/** The attempt in which this activation, being spent, has denied a call as EXPIRED; otherwise NULL. */
+/** The attempt in which this expired activation has denied a call as EXPIRED; otherwise NULL. */
 const struct attempt *record_expiry_among(const struct record *record, const struct attempts *attempts,
                                           int64_t wall_ms);
 
-/** The attempt in which this activation, not being spent, has denied a call for want of a purchase; otherwise NULL. */
+/** The attempt in which this unexpired activation has denied a call for want of a purchase; otherwise NULL. */
 const struct attempt *record_lack_among(const struct record *record, const struct attempts *attempts, int64_t wall_ms);
 
 /** Whether the licenses of two desktops' records have the same features, apart from their dates. */

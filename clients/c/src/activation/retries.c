@@ -1,4 +1,4 @@
-#include "activation/repeats.h"
+#include "activation/retries.h"
 
 #include <string.h>
 
@@ -6,22 +6,22 @@
 #include "base/text.h"
 #include "license/crypto.h"
 
-enum { PAUSE_MS_MIN = 250, PAUSE_MS_MAX = 2000 };
+enum { BACKOFF_MS_MIN = 250, BACKOFF_MS_MAX = 2000 };
 
-bool repeats_allow(enum repeats repeats, const struct post_outcome *outcome) {
-  if (repeats == REPEATS_NEVER) return false;
-  if (outcome->fault == LIC_POST_REFUSED) return repeats == REPEATS_UNTIL_REACHED;
+bool retries_allow(enum retries retries, const struct post_outcome *outcome) {
+  if (retries == RETRIES_NEVER) return false;
+  if (outcome->fault == LIC_POST_REFUSED) return retries == RETRIES_UNTIL_REACHED;
   if (outcome->fault == LIC_POST_BROKEN) return true;
   return outcome->status == 429 || (outcome->status >= 502 && outcome->status <= 504);
 }
 
-int64_t repeats_pause_ms(int repeat_count, const struct post_outcome *outcome) {
-  int64_t pause_ms = PAUSE_MS_MIN;
-  for (int i = 0; i < repeat_count && pause_ms < PAUSE_MS_MAX; i++) pause_ms *= 2;
-  return greater(pause_ms + crypto_random_up_to(pause_ms / 4), outcome->retry_after_ms);
+int64_t retries_backoff_ms(int retry_count, const struct post_outcome *outcome) {
+  int64_t backoff_ms = BACKOFF_MS_MIN;
+  for (int i = 0; i < retry_count && backoff_ms < BACKOFF_MS_MAX; i++) backoff_ms *= 2;
+  return greater(backoff_ms + crypto_random_up_to(backoff_ms / 4), outcome->retry_after_ms);
 }
 
-int64_t repeats_read_retry_after_ms(const char *value) {
+int64_t retries_read_retry_after_ms(const char *value) {
   if (value == NULL) return 0;
   value += strspn(value, WHITE_SPACE);
   if (!text_consists_of(value + strspn(value, DIGITS), WHITE_SPACE)) return 0;

@@ -1,18 +1,18 @@
 // When a request to the vendor's service is made again (docs/reference/activation.md, Requests). Nothing here does I/O.
-#ifndef LIC_ACTIVATION_REPEATS_H
-#define LIC_ACTIVATION_REPEATS_H
+#ifndef LIC_ACTIVATION_RETRIES_H
+#define LIC_ACTIVATION_RETRIES_H
 
 #include <stdbool.h>
 
 #include "lic.h"
 
-enum repeats {
+enum retries {
   /** For refreshes, which have their own pauses. */
-  REPEATS_NEVER,
+  RETRIES_NEVER,
   /** After a broken connection, and after a status that says that the service is unavailable for a moment. */
-  REPEATS_AFTER_INTERRUPTION,
+  RETRIES_AFTER_INTERRUPTION,
   /** Also after a refused connection. */
-  REPEATS_UNTIL_REACHED,
+  RETRIES_UNTIL_REACHED,
 };
 
 /** What the posting function has reported about a request. */
@@ -25,12 +25,12 @@ struct post_outcome {
 };
 
 /** For a request that has failed with ACTIVATION_UNAVAILABLE. */
-bool repeats_allow(enum repeats repeats, const struct post_outcome *outcome);
+bool retries_allow(enum retries retries, const struct post_outcome *outcome);
 
-/** The pause after a request that was repeated so often before. */
-int64_t repeats_pause_ms(int repeat_count, const struct post_outcome *outcome);
+/** The backoff after a request that was repeated so often before. */
+int64_t retries_backoff_ms(int retry_count, const struct post_outcome *outcome);
 
 /** Reads the value of `Retry-After`, which may be NULL. A date counts as 0. */
-int64_t repeats_read_retry_after_ms(const char *value);
+int64_t retries_read_retry_after_ms(const char *value);
 
 #endif

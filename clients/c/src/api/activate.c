@@ -52,7 +52,7 @@ static void show(lic_client *client, const struct record *record, const struct a
   const struct json *fields = &record->fields;
   struct last_attempt last = activations_attempt(&client->activations, record);
   int64_t wall_ms = system_now().wall_ms;
-  bool is_urgent = wall_ms >= json_whole(fields, "urgentAtMs") || record_is_spent(record, wall_ms);
+  bool is_urgent = wall_ms >= json_whole(fields, "urgentAtMs") || record_is_expired(record, wall_ms);
   int64_t file_ends_at_ms = record->is_hosted ? NEVER_MS : json_whole_or(fields, "fileEndsAtMs", NEVER_MS);
   bool ends_early = file_ends_at_ms < json_whole_or(fields, "paidUntilMs", NEVER_MS);
   lic_activation activation = {
@@ -71,7 +71,7 @@ static void show(lic_client *client, const struct record *record, const struct a
 static bool activate(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   struct exchange exchange = {
-      .path = "/v1/activate", .canceller = call->canceller, .repeats = REPEATS_AFTER_INTERRUPTION};
+      .path = "/v1/activate", .canceller = call->canceller, .retries = RETRIES_AFTER_INTERRUPTION};
   bool is_answered = post_key(client, call->key, &exchange, error);
   struct record *record = is_answered ? refresh_request_accept(client, &exchange.answer, NULL, error) : NULL;
   refresher_review(client);
@@ -143,7 +143,7 @@ lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *
 static bool release(lic_client *client, const struct record *record, const lic_canceller *canceller, lic_error *error) {
   // The service records no machines for hosted seats.
   if (record->is_hosted) return activations_remove(&client->activations, record, error);
-  struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller, .repeats = REPEATS_AFTER_INTERRUPTION};
+  struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller, .retries = RETRIES_AFTER_INTERRUPTION};
   struct json answer;
   json_open(&exchange.body, NULL, '{');
   json_put_text(&exchange.body, "token", json_text(&record->fields, "token"));

@@ -21,7 +21,7 @@ struct arguments {
   int64_t clock_ahead_ms;
 };
 
-/** Two operations at once could both find a file empty, and borrow twice. */
+/** Two simultaneous operations could both find a file empty, and borrow twice. */
 static bool run_alone(struct borrowing *borrowing, const char *file, bool (*run)(const struct borrowing *)) {
   char *path = borrow_file_path(file, borrowing->error);
   if (path == NULL) return false;

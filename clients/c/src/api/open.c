@@ -42,7 +42,7 @@ static bool configure(lic_client *client, const lic_options *options, lic_error 
   sources_init(&client->sources, &client->trust, options->local_licenses != 0);
   activations_init(&client->activations, &client->sources, &client->site);
   client->refresher.due_ms = NEVER_MS;
-  client->ways = (struct way_settings){.for_servers = &client->proxy, .for_hosted = &client->poster.proxies};
+  client->routing = (struct routing_settings){.for_servers = &client->proxy, .for_hosted = &client->poster.proxies};
   client->retakes = options->retake != 0;
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
   return disk_init(&client->disk, options->license_store, error) && trust_init(&client->trust, options, error) &&

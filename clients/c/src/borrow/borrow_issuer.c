@@ -1,4 +1,4 @@
-#include "borrow/lender.h"
+#include "borrow/borrow_issuer.h"
 
 #include <string.h>
 
@@ -6,12 +6,12 @@
 #include "base/failure.h"
 #include "order/order.h"
 
-/** Marks the attempt of a source that has confirmed the call without being the lender. No call fails with it. */
-#define NOT_THE_LENDER "NOT_THE_LENDER"
+/** Marks the attempt of a source that has confirmed the call without being the issuer. No call fails with it. */
+#define NOT_THE_ISSUER "NOT_THE_ISSUER"
 
 struct inquiry {
   const struct borrowing *borrowing;
-  lender_step *step;
+  borrow_issuer_step *step;
   const void *subject;
   /** The identity key of the server that has signed the token; empty if it is unknown. */
   const char *server_key;
@@ -48,34 +48,34 @@ static bool ask_any(void *context, struct attempt *attempt) {
   return was_reached || attempt_is_answered(attempt);
 }
 
-bool lender_ask_first(const struct borrowing *borrowing, lender_step *step, const void *subject) {
+bool borrow_issuer_ask_first(const struct borrowing *borrowing, borrow_issuer_step *step, const void *subject) {
   struct inquiry inquiry = {.borrowing = borrowing, .step = step, .subject = subject};
   return order_run_once(order_of(&inquiry, ask_any), borrowing->error);
 }
 
-static bool is_lender(const struct inquiry *inquiry, const struct triad *triad) {
+static bool is_issuer(const struct inquiry *inquiry, const struct triad *triad) {
   monitor_lock(&inquiry->borrowing->client->monitor);
   const struct license *license = triad->engine.issuer.license;
   monitor_unlock(&inquiry->borrowing->client->monitor);
   return license != NULL && license_names_server(license, inquiry->server_key);
 }
 
-static bool ask_if_lender(void *context, struct attempt *attempt) {
+static bool ask_if_issuer(void *context, struct attempt *attempt) {
   struct inquiry *inquiry = context;
   bool is_confirmed = run_step(inquiry, attempt);
   inquiry->is_decided = failure_is(&attempt->error, "BORROW_NOT_RETURNABLE") ||
-                        (attempt_is_answered(attempt) && is_lender(inquiry, attempt->triad));
-  if (is_confirmed && !inquiry->is_decided) fail(&attempt->error, NOT_THE_LENDER, "These servers did not issue it.");
+                        (attempt_is_answered(attempt) && is_issuer(inquiry, attempt->triad));
+  if (is_confirmed && !inquiry->is_decided) fail(&attempt->error, NOT_THE_ISSUER, "These servers did not issue it.");
   return inquiry->is_decided;
 }
 
-static bool has_confirmed(const struct attempt *attempt) { return failure_is(&attempt->error, NOT_THE_LENDER); }
+static bool has_confirmed(const struct attempt *attempt) { return failure_is(&attempt->error, NOT_THE_ISSUER); }
 
-/** The failure of a source that may be the lender, preferably of one that was out of reach. NULL if there is none. */
+/** The failure of a source that may be the issuer, preferably of one that was unreachable. NULL if there is none. */
 static const lic_error *find_obstacle(const struct attempts *attempts) {
   const lic_error *obstacle = NULL;
   for (const struct attempt *one = attempts->first; one != NULL; one = one->next) {
-    // A key that has ended must not block the file for good.
+    // A key that has ended must not block the file forever.
     if (!one->has_result || has_confirmed(one) || one->is_foreign || service_is_final_refusal(&one->error)) continue;
     if (attempt_is_unreached(one)) return &one->error;
     if (obstacle == NULL) obstacle = &one->error;
@@ -83,22 +83,23 @@ static const lic_error *find_obstacle(const struct attempts *attempts) {
   return obstacle;
 }
 
-/** No source has turned out to be the lender, and at least one has answered. */
+/** No source has turned out to be the issuer, and at least one has answered. */
 static bool conclude(const struct inquiry *inquiry, const struct attempts *attempts) {
   const lic_error *obstacle = find_obstacle(attempts);
-  // A request that got no token must not block the file for good either.
+  // A request that got no token must not block the file forever either.
   bool is_clear = obstacle == NULL || inquiry->server_key[0] == '\0';
   if (is_clear && attempts_have(attempts, has_confirmed)) return true;
   if (obstacle != NULL) *inquiry->borrowing->error = *obstacle;
   return false;
 }
 
-bool lender_ask(const struct borrowing *borrowing, const char *token, lender_step *step, const void *subject) {
+bool borrow_issuer_ask(const struct borrowing *borrowing, const char *token, borrow_issuer_step *step,
+                       const void *subject) {
   struct json fields = {0};
   if (token != NULL) json_parse(&fields, token, strlen(token), JSON_MESSAGE);
   struct inquiry inquiry = {borrowing, step, subject, json_text(&fields, "server"), false};
-  struct order order = order_of(&inquiry, ask_if_lender);
-  order.needs_lender = true;
+  struct order order = order_of(&inquiry, ask_if_issuer);
+  order.needs_issuer = true;
   bool is_done = order_run(&order, borrowing->error);
   bool is_open = !is_done && !inquiry.is_decided && borrowing->error->status != LIC_CANCELLED;
   if (is_open && attempts_have(&order.attempts, attempt_is_answered)) is_done = conclude(&inquiry, &order.attempts);

@@ -7,7 +7,7 @@
 /** One operation on one file. The caller holds the client's lock for borrowing. */
 struct borrowing {
   lic_client *client;
-  /** NULL until lender.c has chosen the servers for a step. */
+  /** NULL until borrow_issuer.c has chosen the servers for a step. */
   struct triad *triad;
   const char *path;
   /** All zeros for a return. */

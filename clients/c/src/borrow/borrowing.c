@@ -6,7 +6,7 @@
 #include "base/dates.h"
 #include "base/failure.h"
 #include "borrow/borrow_clock.h"
-#include "borrow/lender.h"
+#include "borrow/borrow_issuer.h"
 #include "client/waiting.h"
 #include "json/write.h"
 #include "local/borrow_file.h"
@@ -87,7 +87,7 @@ static bool return_there(const struct borrowing *borrowing, const void *id) {
 static bool ask_to_return(const struct borrowing *borrowing, const struct borrow_record *record) {
   // The servers that have just lent a borrow need no search.
   if (borrowing->triad != NULL) return return_there(borrowing, record->id);
-  return lender_ask(borrowing, record->token, return_there, record->id);
+  return borrow_issuer_ask(borrowing, record->token, return_there, record->id);
 }
 
 static bool reach_there(const struct borrowing *borrowing, const void *unused) {
@@ -95,9 +95,9 @@ static bool reach_there(const struct borrowing *borrowing, const void *unused) {
   return borrow_clock_reach_server(borrowing);
 }
 
-static bool reach_lender(const struct borrowing *borrowing, const struct borrow_record *record) {
+static bool reach_issuer(const struct borrowing *borrowing, const struct borrow_record *record) {
   if (borrowing->triad != NULL) return borrow_clock_reach_server(borrowing);
-  return lender_ask(borrowing, record->token, reach_there, NULL);
+  return borrow_issuer_ask(borrowing, record->token, reach_there, NULL);
 }
 
 /** On Windows, a removed file keeps its name while it is open, and saving a mark opens it. */
@@ -111,9 +111,9 @@ static bool remove_file(const struct borrowing *borrowing) {
 static bool run_return(struct pending_return *pending) {
   const struct borrowing *borrowing = pending->borrowing;
   lic_error ignored;
-  // A full disk still allows moving the file aside. That may lose the id, so the lender has to be within reach.
+  // A full disk still allows moving the file aside. That may lose the id, so the issuer has to be reachable.
   bool is_disabled =
-      disable(pending, record_return) || (reach_lender(borrowing, &pending->returning) && disable(pending, move_aside));
+      disable(pending, record_return) || (reach_issuer(borrowing, &pending->returning) && disable(pending, move_aside));
   bool is_returned = is_disabled && ask_to_return(borrowing, &pending->returning);
   bool is_refused = !is_returned && failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
   if (is_refused && pending->has_spare && borrow_file_move(pending->spare.bytes, borrowing->path, &ignored))
@@ -179,7 +179,7 @@ static bool check_clock_there(const struct borrowing *borrowing, const void *unu
 }
 
 static bool check_clock(const struct borrowing *borrowing) {
-  return lender_ask_first(borrowing, check_clock_there, NULL);
+  return borrow_issuer_ask_first(borrowing, check_clock_there, NULL);
 }
 
 /** Makes room for a new borrow in a file that has a valid token. */
@@ -300,7 +300,7 @@ static bool take_into(const struct borrowing *borrowing, const struct borrow_rec
   struct triad *refuser = NULL;
   struct borrowing clearing = *borrowing;
   clearing.refuser = &refuser;
-  if (clear_record(&clearing, earlier)) return lender_ask_first(borrowing, take_there, NULL);
+  if (clear_record(&clearing, earlier)) return borrow_issuer_ask_first(borrowing, take_there, NULL);
   return refuser != NULL && earlier->token == NULL && fetch_unanswered(&clearing, earlier->id);
 }
 
@@ -344,7 +344,7 @@ static bool present_token(const struct borrowing *borrowing, const char *token) 
   if (!fits_message(sent)) remove_licenses(sent);
   bool is_presented = false;
   if (fits_message(sent))
-    is_presented = lender_ask(borrowing, token, present_there, sent);
+    is_presented = borrow_issuer_ask(borrowing, token, present_there, sent);
   else
     fail(borrowing->error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
   free(sent);

@@ -53,7 +53,7 @@ struct lic_client {
   struct trust trust;
   struct clock clock;
   struct triad *triads;
-  struct way_settings ways;
+  struct routing_settings routing;
   lic_seat *seats;
   /** Except for those that wait for a call, which points to its waiter. */
   struct waiter *waiters;

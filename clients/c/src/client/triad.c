@@ -34,7 +34,7 @@ static struct triad *new_triad(lic_client *client, const struct address_list *ad
   engine_init(&triad->engine, &client->clock, &client->trust, &client->identity, addresses);
   triad->engine.timeout_ms = client->timeout_ms;
   triad->engine.processes = &processes;
-  network_init(&triad->network, &triad->engine, client->waker, &client->ways, &triad->addresses, &client->log);
+  network_init(&triad->network, &triad->engine, client->waker, &client->routing, &triad->addresses, &client->log);
   log_addresses(client, addresses);
   return triad;
 }
@@ -62,8 +62,8 @@ bool triad_follow(lic_client *client, struct triad *triad, const struct address_
   if (!has_same_addresses) log_addresses(client, addresses);
   if (!has_same_addresses || access_is_set(&engine->access) != access_is_set(access)) {
     triad->addresses = *addresses;
-    triad->refused_ms = triad->network.ways.silent_ms = LONG_AGO_MS;
-    triad->network.ways.has_moved = true;
+    triad->refused_ms = triad->network.routing.silent_ms = LONG_AGO_MS;
+    triad->network.routing.has_moved = true;
     engine_move(engine, addresses);
   }
   engine->access = *access;

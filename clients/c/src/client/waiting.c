@@ -58,13 +58,13 @@ static bool has_news(const lic_client *client, const void *subject) {
 }
 
 void waiting_find_proxies(lic_client *client, struct triad *triad) {
-  struct ways *ways = &triad->network.ways;
-  if (!access_is_set(&triad->engine.access) || !ways_need_system(ways)) return;
+  struct routing *routing = &triad->network.routing;
+  if (!access_is_set(&triad->engine.access) || !routing_need_system(routing)) return;
   struct address_list addresses = triad->addresses;
   monitor_unlock(&client->monitor);
-  struct proxy *proxies = ways_ask_system(client->ways.for_hosted, &addresses);
+  struct proxy *proxies = routing_ask_system(client->routing.for_hosted, &addresses);
   client_lock(client);
-  ways_adopt_system(ways, proxies);
+  routing_adopt_system(routing, proxies);
 }
 
 bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,

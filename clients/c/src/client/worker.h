@@ -1,4 +1,4 @@
-// A thread of a client whose writes may stall for good.
+// A thread of a client whose writes may stall forever.
 #ifndef LIC_CLIENT_WORKER_H
 #define LIC_CLIENT_WORKER_H
 

@@ -8,7 +8,7 @@
 #include "base/instant.h"
 #include "base/text.h"
 
-bool is_in_force(const struct json *files, const struct json *file) {
+bool is_active_file(const struct json *files, const struct json *file) {
   for (size_t i = 0; i < files->count; i++) {
     if (json_includes(json_list(&files->items[i], "supersedes"), json_text(file, "id"))) return false;
   }
@@ -105,7 +105,7 @@ static bool add_up(const struct part *one, const struct part *other) {
 bool entitlements_read(struct entitlements *entitlements, const struct json *files) {
   *entitlements = (struct entitlements){0};
   for (size_t i = 0; i < files->count; i++) {
-    if (is_in_force(files, &files->items[i]) && !add_parts(entitlements, &files->items[i])) return false;
+    if (is_active_file(files, &files->items[i]) && !add_parts(entitlements, &files->items[i])) return false;
   }
   if (entitlements->count == 0) return false;
   qsort(entitlements->parts, entitlements->count, sizeof *entitlements->parts, compare_parts);

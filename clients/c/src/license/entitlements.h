@@ -48,7 +48,7 @@ struct source {
 };
 
 /** Whether no other file of the array supersedes this one. */
-bool is_in_force(const struct json *files, const struct json *file);
+bool is_active_file(const struct json *files, const struct json *file);
 
 /** Returns false for entries that are malformed or don't add up. Call entitlements_free() in either case. */
 bool entitlements_read(struct entitlements *entitlements, const struct json *files);

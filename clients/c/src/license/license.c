@@ -145,7 +145,7 @@ bool license_names_server(const struct license *license, const char *key) {
 bool license_succeeds(const struct license *license, const struct license *earlier) {
   for (size_t i = 0; i < earlier->files.count; i++) {
     const struct json *file = &earlier->files.items[i];
-    if (is_in_force(&earlier->files, file) && !is_in_force(&license->files, file)) return true;
+    if (is_active_file(&earlier->files, file) && !is_active_file(&license->files, file)) return true;
   }
   return common_servers(&license->files.items[0], &earlier->files.items[0]) > 0;
 }
@@ -153,7 +153,7 @@ bool license_succeeds(const struct license *license, const struct license *earli
 bool license_has_id(const struct license *license, const char *id) {
   for (size_t i = 0; i < license->files.count; i++) {
     const struct json *file = &license->files.items[i];
-    if (json_is(file, "id", id) && is_in_force(&license->files, file)) return true;
+    if (json_is(file, "id", id) && is_active_file(&license->files, file)) return true;
   }
   return false;
 }

@@ -34,10 +34,10 @@ void license_free(struct license *license);
 
 bool license_names_server(const struct license *license, const char *key);
 
-/** Whether the license has a server in common with the earlier one, or supersedes one of its files in force. */
+/** Whether the license has a server in common with the earlier one, or supersedes one of its files in effect. */
 bool license_succeeds(const struct license *license, const struct license *earlier);
 
-/** Whether a file with this id is in force. */
+/** Whether a file with this id is active. */
 bool license_has_id(const struct license *license, const char *id);
 
 #endif

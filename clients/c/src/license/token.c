@@ -136,7 +136,7 @@ bool token_check(const struct token *token, const struct token_check *check, str
 
 bool token_is_never_returnable(const struct token *token) {
   const struct offer *offer = &token->offer;
-  bool has_lender = false;
+  bool has_issuer = false;
   struct source source = {0};
   const struct entitlements *entitlements = &token->license->entitlements;
   const char *version = entitlements_serving_version(entitlements, offer->feature, offer->version);
@@ -145,7 +145,7 @@ bool token_is_never_returnable(const struct token *token) {
     if (terms == NULL) continue;
     if (offer->count * (source.price > 0 ? source.price : 1) <= json_number_or(terms, "returnsMax", INFINITY))
       return false;
-    has_lender = true;
+    has_issuer = true;
   }
-  return has_lender;
+  return has_issuer;
 }

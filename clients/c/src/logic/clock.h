@@ -36,7 +36,7 @@ static inline bool clock_reached_wall(struct clock *clock, int64_t wall_ms) {
   return false;
 }
 
-/** Asks for another step at once, after a change that an earlier part of the step has to see. */
+/** Asks for another step immediately, after a change that an earlier part of the step has to see. */
 static inline void clock_step_again(struct clock *clock) {
   clock->wake_at_ms = clock->now.monotonic_ms;
   blocked_time_expect_step(&clock->blocked, clock->wake_at_ms);

@@ -152,11 +152,11 @@ static int64_t tolerated_silence_ms(const struct engine *engine) {
   const struct session *session = &engine->session;
   bool is_resuming = session->resume.number != 0;
   if (is_lost(engine) && !is_resuming) return SILENCE_MS_MIN;
-  int64_t crowded_ms = storm_ms(session);
+  int64_t in_storm_ms = storm_ms(session);
   // The server may have frozen after its welcome, and another may take over its address.
   if (is_resuming && !is_lost(engine))
-    crowded_ms = lesser(crowded_ms, storm_wait_limit_ms(session, session->resume.at.monotonic_ms));
-  return greater(engine->silence_ms, crowded_ms);
+    in_storm_ms = lesser(in_storm_ms, storm_wait_limit_ms(session, session->resume.at.monotonic_ms));
+  return greater(engine->silence_ms, in_storm_ms);
 }
 
 static void drop_silent_link(struct engine *engine) {

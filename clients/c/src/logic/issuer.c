@@ -1,7 +1,7 @@
 #include "logic/issuer.h"
 
 enum {
-  /** A stand-by may apply a reload later than it relays the first grant under the new license. */
+  /** A standby may apply a reload later than it relays the first grant under the new license. */
   RELAY_LAG_MS = 500,
   RETRY_PAUSE_MS_MAX = 1000,
 };

@@ -12,7 +12,7 @@ static bool is_stalled(const struct link *link) {
   return link->failure.is_stalled || (link_awaits_welcome(link) && (is_old || link->failure.code[0] == '\0'));
 }
 
-/** A stand-by owes no answer, so nothing shows that a change of networks has ended its connection with the leader's. */
+/** A standby owes no answer, so nothing shows that a change of networks has ended its connection with the leader's. */
 static bool may_be_cut_off(const struct link *link, int64_t gave_up_ms) {
   return text_equal(link->view.state, "standby") && link->stage_since_ms <= gave_up_ms;
 }

@@ -48,7 +48,7 @@ void servers_learn(struct servers *servers, const struct json *message);
  */
 void servers_pick(struct servers *servers, const struct link *welcomed, const struct json *welcome);
 
-/** The leader with the highest term, or else a stand-by that relays to it. NULL if there is neither. */
+/** The leader with the highest term, or else a standby that relays to it. NULL if there is neither. */
 struct link *servers_best(struct servers *servers, const struct link *current, int64_t searching_since_ms);
 
 /** Keeps the dials of a lost client within 10 s of each other, with a margin for its thread. */
@@ -80,7 +80,7 @@ void servers_search(struct servers *servers, const struct search *search);
 /** `kept` may be NULL. */
 void servers_close_all_but(struct servers *servers, const struct link *kept);
 
-/** Lets every address be tried again at once. */
+/** Lets every address be tried again immediately. */
 void servers_end_pauses(struct servers *servers);
 
 /** Lets the search repeat the dials that a dead network or a silent gateway may have swallowed. */

@@ -10,11 +10,11 @@ enum {
 
 _Static_assert(LINKS_MAX + 1 + ATTEMPTS_MAX <= WATCHES_MAX, "one wait has to watch all links, the waker and a dial");
 
-void network_init(struct network *network, struct engine *engine, struct waker waker, struct way_settings *settings,
+void network_init(struct network *network, struct engine *engine, struct waker waker, struct routing_settings *settings,
                   const struct address_list *addresses, struct log *log) {
   *network = (struct network){.engine = engine, .log = log};
-  network->ways =
-      (struct ways){.settings = settings, .addresses = addresses, .got_out_ms = LONG_AGO_MS, .silent_ms = LONG_AGO_MS};
+  network->routing = (struct routing){
+      .settings = settings, .addresses = addresses, .got_out_ms = LONG_AGO_MS, .silent_ms = LONG_AGO_MS};
   network->names.waker = waker;
 }
 
@@ -25,7 +25,7 @@ void network_free(struct network *network) {
 }
 
 static struct route route_to(const struct network *network, const struct link *link) {
-  return ways_choose(&network->ways, &link->address, access_is_set(&network->engine->access));
+  return routing_choose(&network->routing, &link->address, access_is_set(&network->engine->access));
 }
 
 /** The channel that has finished its TLS handshake, or NULL. */
@@ -55,7 +55,7 @@ static bool begins_directly(struct network *network, const struct link *link) {
     if (channel != NULL && other->stage == LINK_GREETING && address_equal(&other->address, &link->address))
       return channel->proxy != NULL;
   }
-  return network->ways.settings->prefers_direct;
+  return network->routing.settings->prefers_direct;
 }
 
 static void begin_channel(struct network *network, struct channel *channel, const struct proxy *proxy,
@@ -92,7 +92,7 @@ static void prefetch(struct network *network) {
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link)) continue;
     struct route route = route_to(network, link);
-    if (route.proxy != NULL && !(route.has_fallback && network->ways.settings->prefers_direct)) continue;
+    if (route.proxy != NULL && !(route.has_fallback && network->routing.settings->prefers_direct)) continue;
     names_prefetch(&network->names, &link->address, welcomed_ms, link->clock->now.monotonic_ms);
   }
 }
@@ -105,7 +105,7 @@ static void fail_link(const struct connection *connection, struct link *link, co
   }
 }
 
-static void fail_both_ways(const struct connection *connection, struct link *link) {
+static void fail_both_routes(const struct connection *connection, struct link *link) {
   size_t direct = connection->channels[0].proxy == NULL ? 0 : 1;
   char causes[sizeof link->failure.message];
   text_format(causes, sizeof causes, "through the proxy of %s, %s; directly, %s", connection->route.origin,
@@ -126,7 +126,7 @@ static void review(struct connection *connection, struct link *link) {
     clock_step_again(link->clock);
   }
   if (channel_has_failed(&connection->channels[0]) && channel_has_failed(&connection->channels[1])) {
-    fail_both_ways(connection, link);
+    fail_both_routes(connection, link);
   } else if (link->stage == LINK_ACCEPTED && !has_stage(connection, CHANNEL_CONNECTED)) {
     link_dialing_again(link);
   }
@@ -141,13 +141,13 @@ static void flush(struct connection *connection, struct link *link) {
 /** Keeps what the advice in an error needs to know about a connection. */
 static void note_state(struct network *network, struct connection *connection, const struct link *link) {
   int64_t now_ms = link->clock->now.monotonic_ms;
-  if (connection->route.proxy != NULL || has_stage(connection, CHANNEL_CONNECTED)) network->ways.got_out_ms = now_ms;
+  if (connection->route.proxy != NULL || has_stage(connection, CHANNEL_CONNECTED)) network->routing.got_out_ms = now_ms;
   if (secure_channel(connection) == NULL || link->has_spoken || has_trusted_link(network)) return;
   // A restarted server may be answering the first connection after its outage.
   bool has_failed = link->failure.at_ms > connection->began_ms;
   if (connection->follows_failed_dial && !has_failed) return;
-  network->ways.silent_ms = now_ms;
-  network->ways.silent = link->address;
+  network->routing.silent_ms = now_ms;
+  network->routing.silent = link->address;
 }
 
 static void close_connection(struct network *network, struct connection *connection, struct link *link) {
@@ -156,7 +156,7 @@ static void close_connection(struct network *network, struct connection *connect
   note_state(network, connection, link);
   // A connection that has only lost against another says nothing about its way.
   if (secure != NULL && connection->route.has_fallback && !connection->is_verified && !has_trusted_link(network))
-    network->ways.settings->prefers_direct = secure->proxy != NULL;
+    network->routing.settings->prefers_direct = secure->proxy != NULL;
   if (!link->has_carried_session) flush(connection, link);
   for (size_t i = 0; i < CHANNEL_COUNT; i++) channel_close(&connection->channels[i], link->has_carried_session);
   *connection = (struct connection){.follows_failed_dial = has_dial_failed};
@@ -230,7 +230,7 @@ static void receive(struct network *network, struct connection *connection, stru
   engine_link_received(network->engine, link);
   if (link->stage != LINK_TRUSTED || connection->is_verified) return;
   connection->is_verified = true;
-  if (connection->route.has_fallback) network->ways.settings->prefers_direct = channel->proxy == NULL;
+  if (connection->route.has_fallback) network->routing.settings->prefers_direct = channel->proxy == NULL;
 }
 
 static void report_channel(struct network *network, struct connection *connection, struct channel *channel,
@@ -257,11 +257,11 @@ void network_report(struct network *network) {
 void network_advise(struct network *network, int64_t since_ms, lic_error *error) {
   if (!failure_is(error, "NO_SERVER")) return;
   if (access_is_set(&network->engine->access)) {
-    network->ways.has_failed = true;
+    network->routing.has_failed = true;
     for (size_t i = 0; i < engine_link_count(network->engine); i++) {
       note_state(network, &network->connections[i], engine_link(network->engine, i));
     }
-    ways_advise(&network->ways, since_ms, error);
+    routing_advise(&network->routing, since_ms, error);
   }
-  if (servers_use_other_protocol(&network->engine->servers)) ways_advise_on_sign_in(error);
+  if (servers_use_other_protocol(&network->engine->servers)) routing_advise_on_sign_in(error);
 }

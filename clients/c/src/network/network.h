@@ -4,7 +4,7 @@
 
 #include "logic/engine.h"
 #include "network/channel.h"
-#include "network/ways.h"
+#include "network/routing.h"
 #include "system/log.h"
 
 /** The I/O of one link. All zeros has not begun. */
@@ -22,7 +22,7 @@ struct connection {
 
 struct network {
   struct engine *engine;
-  struct ways ways;
+  struct routing routing;
   struct log *log;
   /** Made for the first connection. */
   struct tls_context *context;
@@ -31,7 +31,7 @@ struct network {
 };
 
 /** The arguments belong to the caller. */
-void network_init(struct network *network, struct engine *engine, struct waker waker, struct way_settings *settings,
+void network_init(struct network *network, struct engine *engine, struct waker waker, struct routing_settings *settings,
                   const struct address_list *addresses, struct log *log);
 
 /** Call engine_stop() first. */

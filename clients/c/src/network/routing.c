@@ -1,4 +1,4 @@
-#include "network/ways.h"
+#include "network/routing.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -8,47 +8,47 @@
 /** The first label of a hosted address names the customer. A message is cut so that later additions leave it whole. */
 enum { CUSTOMER_LABEL_CHARS = 20, ADVISED_BYTES_MAX = 620 };
 
-static const struct proxy *system_proxy_for(const struct ways *ways, const struct address *address) {
-  if (ways->of_system == NULL) return NULL;
-  for (size_t i = 0; !ways->has_moved && i < ways->addresses->count; i++) {
-    if (address_equal(&ways->addresses->addresses[i], address)) return &ways->of_system[i];
+static const struct proxy *system_proxy_for(const struct routing *routing, const struct address *address) {
+  if (routing->of_system == NULL) return NULL;
+  for (size_t i = 0; !routing->has_moved && i < routing->addresses->count; i++) {
+    if (address_equal(&routing->addresses->addresses[i], address)) return &routing->of_system[i];
   }
   // A server or a new record has named this address, and the client's thread can't ask the product.
-  return &ways->of_system[0];
+  return &routing->of_system[0];
 }
 
-struct route ways_choose(const struct ways *ways, const struct address *address, bool is_hosted) {
-  if (is_hosted) return route_choose(ways->settings->for_hosted, address, system_proxy_for(ways, address));
-  const struct proxy *proxy = ways->settings->for_servers;
+struct route routing_choose(const struct routing *routing, const struct address *address, bool is_hosted) {
+  if (is_hosted) return route_choose(routing->settings->for_hosted, address, system_proxy_for(routing, address));
+  const struct proxy *proxy = routing->settings->for_servers;
   return (struct route){.proxy = proxy_is_set(proxy) ? proxy : NULL, .advice = ""};
 }
 
-bool ways_need_system(const struct ways *ways) {
-  if (ways->settings->for_hosted->find_proxy == NULL) return false;
-  if (ways->of_system == NULL || ways->has_moved) return true;
+bool routing_need_system(const struct routing *routing) {
+  if (routing->settings->for_hosted->find_proxy == NULL) return false;
+  if (routing->of_system == NULL || routing->has_moved) return true;
   // The system may have been too slow to name its proxy, or the machine has moved to a network that has one.
-  for (size_t i = 0; ways->has_failed && i < ways->addresses->count; i++) {
-    if (!proxy_is_set(&ways->of_system[i])) return true;
+  for (size_t i = 0; routing->has_failed && i < routing->addresses->count; i++) {
+    if (!proxy_is_set(&routing->of_system[i])) return true;
   }
   return false;
 }
 
-void ways_adopt_system(struct ways *ways, struct proxy *proxies) {
+void routing_adopt_system(struct routing *routing, struct proxy *proxies) {
   if (proxies == NULL) return;
-  bool has_moved = ways->has_moved;
-  ways->has_failed = ways->has_moved = false;
-  if (ways->of_system == NULL) {
-    ways->of_system = proxies;
+  bool has_moved = routing->has_moved;
+  routing->has_failed = routing->has_moved = false;
+  if (routing->of_system == NULL) {
+    routing->of_system = proxies;
     return;
   }
   // The array stays in its place, because connections refer to it.
-  for (size_t i = 0; i < ways->addresses->count; i++) {
-    if (has_moved || !proxy_is_set(&ways->of_system[i])) ways->of_system[i] = proxies[i];
+  for (size_t i = 0; i < routing->addresses->count; i++) {
+    if (has_moved || !proxy_is_set(&routing->of_system[i])) routing->of_system[i] = proxies[i];
   }
   free(proxies);
 }
 
-struct proxy *ways_ask_system(const struct proxy_settings *settings, const struct address_list *addresses) {
+struct proxy *routing_ask_system(const struct proxy_settings *settings, const struct address_list *addresses) {
   // A later record may have more addresses.
   struct proxy *proxies = calloc(ADDRESSES_MAX, sizeof *proxies);
   for (size_t i = 0; proxies != NULL && i < addresses->count; i++) {
@@ -82,17 +82,19 @@ static void add_inspection(const char *lead, const struct address *address, lic_
   add_sentence(error, sentence);
 }
 
-void ways_advise_on_inspection(const struct address *address, lic_error *error) { add_inspection("", address, error); }
+void routing_advise_on_inspection(const struct address *address, lic_error *error) {
+  add_inspection("", address, error);
+}
 
-void ways_advise_on_sign_in(lic_error *error) { add_sentence(error, SIGN_IN_ADVICE); }
+void routing_advise_on_sign_in(lic_error *error) { add_sentence(error, SIGN_IN_ADVICE); }
 
-void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error) {
-  if (ways->silent_ms >= since_ms) {
-    add_inspection(SIGN_IN_ADVICE " ", &ways->silent, error);
+void routing_advise(const struct routing *routing, int64_t since_ms, lic_error *error) {
+  if (routing->silent_ms >= since_ms) {
+    add_inspection(SIGN_IN_ADVICE " ", &routing->silent, error);
     return;
   }
-  for (size_t i = 0; ways->got_out_ms < since_ms && i < ways->addresses->count; i++) {
-    const char *advice = ways_choose(ways, &ways->addresses->addresses[i], true).advice;
+  for (size_t i = 0; routing->got_out_ms < since_ms && i < routing->addresses->count; i++) {
+    const char *advice = routing_choose(routing, &routing->addresses->addresses[i], true).advice;
     if (advice[0] != '\0') add_sentence(error, advice);
   }
 }

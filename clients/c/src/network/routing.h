@@ -1,12 +1,12 @@
-// The ways to the addresses of one source: through a proxy, directly, or both (clients/README.md, The way to
+// The routes to the addresses of one source: through a proxy, directly, or both (clients/README.md, The way to
 // hosted seats). Nothing here does I/O.
-#ifndef LIC_NETWORK_WAYS_H
-#define LIC_NETWORK_WAYS_H
+#ifndef LIC_NETWORK_ROUTING_H
+#define LIC_NETWORK_ROUTING_H
 
 #include "activation/route.h"
 
 /** What all sources of a client share. */
-struct way_settings {
+struct routing_settings {
   /** For servers that are not hosted. */
   const struct proxy *for_servers;
   const struct proxy_settings *for_hosted;
@@ -14,8 +14,8 @@ struct way_settings {
   bool prefers_direct;
 };
 
-struct ways {
-  struct way_settings *settings;
+struct routing {
+  struct routing_settings *settings;
   /** Those of the setting, or of the newest record. */
   const struct address_list *addresses;
   /** The system's proxy for each of those, or NULL if it was not asked. */
@@ -31,24 +31,24 @@ struct ways {
   struct address silent;
 };
 
-struct route ways_choose(const struct ways *ways, const struct address *address, bool is_hosted);
+struct route routing_choose(const struct routing *routing, const struct address *address, bool is_hosted);
 
 /** Without the client's lock: the value for `of_system`. NULL if there is no memory. */
-struct proxy *ways_ask_system(const struct proxy_settings *settings, const struct address_list *addresses);
+struct proxy *routing_ask_system(const struct proxy_settings *settings, const struct address_list *addresses);
 
 /** Whether the system was not asked for these addresses, or has named no proxy for one and a call has failed since. */
-bool ways_need_system(const struct ways *ways);
+bool routing_need_system(const struct routing *routing);
 
-/** Takes over the result of ways_ask_system(). */
-void ways_adopt_system(struct ways *ways, struct proxy *proxies);
+/** Takes over the result of routing_ask_system(). */
+void routing_adopt_system(struct routing *routing, struct proxy *proxies);
 
 /** Adds what could help to a NO_SERVER of hosted seats, for a call that began at `since_ms`. */
-void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error);
+void routing_advise(const struct routing *routing, int64_t since_ms, lic_error *error);
 
 /** Adds the sentence on proxies that inspect TLS, unless the message has it. */
-void ways_advise_on_inspection(const struct address *address, lic_error *error);
+void routing_advise_on_inspection(const struct address *address, lic_error *error);
 
 /** The same for networks that want a sign-in. */
-void ways_advise_on_sign_in(lic_error *error);
+void routing_advise_on_sign_in(lic_error *error);
 
 #endif

@@ -105,7 +105,7 @@ static void keep_latest_editions(lic_client *client, struct attempts *attempts) 
 bool discovery_list_sources(lic_client *client, struct attempts *attempts, lic_error *error) {
   const struct site *site = &client->site;
   if (site->is_offline) {
-    // Without addresses, every call fails at once with NO_SERVER.
+    // Without addresses, every call fails immediately with NO_SERVER.
     add_triad(client, attempts, &(struct address_list){0}, "");
   } else {
     add_directories(client, attempts);

@@ -108,7 +108,7 @@ static void explain_refused_proof(const struct hosted_key *key, const struct tri
   }
   fail(error, "NO_SERVER", "The hosted server rejected %s, although the vendor's service did not reject it. %s",
        key->name, refusal_advice(&triad->engine.access));
-  ways_advise_on_inspection(&triad->addresses.addresses[0], error);
+  routing_advise_on_inspection(&triad->addresses.addresses[0], error);
 }
 
 /** With the lock. */

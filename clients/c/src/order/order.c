@@ -119,7 +119,7 @@ static const struct attempt *ask_failing_servers(const struct order *order) {
   bool has_asked = false;
   for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
     // Hosted seats are another license than that of the servers that have answered.
-    if (!one->is_remembered || (is_answered && one->key == NULL && !order->needs_lender)) continue;
+    if (!one->is_remembered || (is_answered && one->key == NULL && !order->needs_issuer)) continue;
     if (ask(order, one)) return one;
     has_asked = true;
   }

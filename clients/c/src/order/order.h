@@ -23,7 +23,7 @@ struct order {
   /** Local licenses can't serve the call. */
   bool needs_servers;
   /** Only one source can serve the call, so the answer of another spares no servers that have failed lately. */
-  bool needs_lender;
+  bool needs_issuer;
   /** The next run refreshes activations, and waits for that unless the canceller, which may be NULL, ends it. */
   bool refreshes;
   const lic_canceller *canceller;

@@ -23,7 +23,7 @@ struct refresher_call refresh_wait_for_due(lic_client *client, const lic_cancell
   lic_error ignored;
   if (client->poster.post == NULL || client->site.is_offline) return call;
   disk_start(client, &ignored);
-  call.spent_count = refresher_start_due(client);
+  call.expired_count = refresher_start_due(client);
   client_lock(client);
   client->refresher.due_ms = call.began_ms + REVIEW_EVERY_MS;
   for (const struct refresh *one = client->refresher.first; one != NULL; one = one->next)
@@ -52,12 +52,12 @@ bool refresh_wait_for_denied(lic_client *client, const struct refresher_call *ca
       client_await(client, is_wait_over,
                    &(struct refresh_wait){refresh_find(&client->refresher, one->id), call->canceller}, NEVER_MS);
     } else {
-      other_count += record_is_spent(one, wall_ms);
+      other_count += record_is_expired(one, wall_ms);
     }
   }
-  // Another process may have refreshed a spent activation just after it has denied the call.
+  // Another process may have refreshed an expired activation just after it has denied the call.
   bool tries_again =
-      (is_denied || other_count < call->spent_count) && waiting_may_continue(client, call->canceller, error);
+      (is_denied || other_count < call->expired_count) && waiting_may_continue(client, call->canceller, error);
   monitor_unlock(&client->monitor);
   records_free(records);
   return tries_again;

@@ -9,7 +9,7 @@
 struct refresher_call {
   const lic_canceller *canceller;
   int64_t began_ms;
-  size_t spent_count;
+  size_t expired_count;
 };
 
 /** Starts the refreshes that are due, and waits for the client's requests until 5 s after they began. */

@@ -75,10 +75,10 @@ static bool is_in_background(const struct hosted_key *key, enum hosted_cause cau
 }
 
 /** Without the lock. NULL after a failure. */
-static struct record *post_variable(lic_client *client, const struct hosted_key *key, enum repeats repeats,
+static struct record *post_variable(lic_client *client, const struct hosted_key *key, enum retries retries,
                                     bool is_hurried, lic_error *error) {
   struct exchange exchange = {
-      .path = "/v1/activate", .canceller = &key->canceller, .repeats = repeats, .is_hurried = is_hurried};
+      .path = "/v1/activate", .canceller = &key->canceller, .retries = retries, .is_hurried = is_hurried};
   if (!activations_begin_request(&client->activations, client->hosted.variable.bytes, client->identity.host,
                                  &exchange.body, error)) {
     return NULL;
@@ -108,12 +108,12 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, enum ho
   int64_t pause_ms = cause == HOSTED_DUE ? hosted_record_kept_pause_ms(&key->last, wall_ms)
                                          : hosted_record_next_pause_ms(&key->last, wall_ms);
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
-  enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
+  enum retries retries = key->has_record ? RETRIES_NEVER : RETRIES_UNTIL_REACHED;
   bool is_lost = has_lost_seat(client, key);
   bool is_hurried = is_lost || is_in_background(key, cause);
   lic_error error;
   monitor_unlock(&client->monitor);
-  struct record *record = post_variable(client, key, repeats, is_hurried, &error);
+  struct record *record = post_variable(client, key, retries, is_hurried, &error);
   client_lock(client);
   bool is_done = record != NULL && (hosted_key_adopt(client, key, record) || fail_without_memory(&error));
   records_free(record);

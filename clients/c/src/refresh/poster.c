@@ -36,7 +36,7 @@ void lic_post_fail(lic_post *post, const char *cause) { lic_post_fail_as(post, L
 
 void lic_post_retry_after(lic_post *post, const char *value) {
   struct posting *posting = (void *)post;
-  if (posting != NULL) posting->outcome.retry_after_ms = repeats_read_retry_after_ms(value);
+  if (posting != NULL) posting->outcome.retry_after_ms = retries_read_retry_after_ms(value);
 }
 
 int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
@@ -227,13 +227,13 @@ static bool post_once(lic_client *client, struct exchange *exchange, struct post
                                                                             outcome->status, &exchange->answer, error));
 }
 
-static bool post_with_repeats(lic_client *client, struct exchange *exchange, lic_error *error) {
+static bool post_with_retries(lic_client *client, struct exchange *exchange, lic_error *error) {
   int64_t until_ms = system_now().monotonic_ms + client->timeout_ms;
-  for (int repeat_count = 0;; repeat_count++) {
+  for (int retry_count = 0;; retry_count++) {
     struct post_outcome outcome;
     if (post_once(client, exchange, &outcome, error)) return true;
-    if (!failure_is(error, "ACTIVATION_UNAVAILABLE") || !repeats_allow(exchange->repeats, &outcome)) return false;
-    int64_t next_ms = system_now().monotonic_ms + repeats_pause_ms(repeat_count, &outcome);
+    if (!failure_is(error, "ACTIVATION_UNAVAILABLE") || !retries_allow(exchange->retries, &outcome)) return false;
+    int64_t next_ms = system_now().monotonic_ms + retries_backoff_ms(retry_count, &outcome);
     if (next_ms > until_ms) return false;
     // If the pause is cut short, the next round reports why, and posts nothing.
     waiting_pause(client, exchange->canceller, next_ms);
@@ -241,7 +241,7 @@ static bool post_with_repeats(lic_client *client, struct exchange *exchange, lic
 }
 
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
-  bool is_done = post_with_repeats(client, exchange, error);
+  bool is_done = post_with_retries(client, exchange, error);
   buffer_free(&exchange->body);
   monitor_lock(&client->monitor);
   if (is_done || (error->status != LIC_CANCELLED && !failure_is(error, "ACTIVATION_UNAVAILABLE"))) {

@@ -10,7 +10,7 @@ struct exchange {
   const char *path;
   /** May be NULL. */
   const lic_canceller *canceller;
-  enum repeats repeats;
+  enum retries retries;
   /** For a refresh in the background: a request that a dead network has swallowed must soon make way for the next. */
   bool is_hurried;
   struct buffer body;
@@ -21,7 +21,7 @@ struct exchange {
 /** Leaves `free_context` unset, since a failed lic_open() frees nothing. Call poster_free() in either case. */
 bool poster_init(struct poster *poster, const lic_options *options, lic_error *error);
 
-/** Without the lock: posts and frees the body, and waits for the answer. Repeats begin within the client's timeout. */
+/** Without the lock: posts and frees the body, and waits for the answer. Retries begin within the client's timeout. */
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error);
 
 /** With the lock, which it releases: frees what nobody uses. Joining lets a thread's destructors end before an exit. */

@@ -26,7 +26,7 @@ static bool claim_and_request(lic_client *client, struct refresh *refresh, struc
   struct record *records = activations_read(&client->activations);
   const struct record *record = claim->record = records_find(records, refresh->id);
   bool has_cause = record != NULL &&
-                   (claim->is_outdated || (claim->is_denied ? record_is_spent : record_is_due)(record, claim->at_ms));
+                   (claim->is_outdated || (claim->is_denied ? record_is_expired : record_is_due)(record, claim->at_ms));
   bool is_taken = has_cause && refresh_claim_take(claim);
   if (is_taken) refresh_request_send(client, claim, &refresh->canceller, &ignored);
   records_free(records);
@@ -111,7 +111,7 @@ static bool continue_seats(lic_client *client, const struct record *record, cons
   while (lost != NULL && !(lost->holder == holder && seat_wants_retake(lost))) lost = lost->next;
   if (holder->source != record->source && source_issued_ms(record->source) >= source_issued_ms(holder->source)) {
     holder->source = record->source;
-    // A lease ends with the old file, so it is renewed at once.
+    // A lease ends with the old file, so it is renewed immediately.
     if (lost != NULL || !is_never(holder->due_ms)) holder->due_ms = LONG_AGO_MS;
   }
   bool is_paid = client->clock.now.wall_ms < json_whole_or(&record->fields, "paidUntilMs", NEVER_MS);
@@ -119,22 +119,22 @@ static bool continue_seats(lic_client *client, const struct record *record, cons
   bool gives_up =
       (!is_paid || last->refusal[0] != '\0') && has_just_ended(client, refresh_find(&client->refresher, record->id));
   if (gives_up && lost != NULL && !is_never(holder->retakes_from_ms)) holder->due_ms = LONG_AGO_MS;
-  holder->retakes_from_ms = gives_up ? NEVER_MS : record_spent_ms(record);
+  holder->retakes_from_ms = gives_up ? NEVER_MS : record_expiry_ms(record);
   return lost != NULL;
 }
 
-/** Returns how many activations are spent. */
+/** Returns how many activations are expired. */
 static size_t review(lic_client *client, bool starts_due) {
   struct record *records = activations_read(&client->activations);
-  size_t spent_count = 0;
+  size_t expired_count = 0;
   for (const struct record *record = records; record != NULL; record = record->next) {
     struct last_attempt last = activations_attempt(&client->activations, record);
     client_lock(client);
     struct instant now = client->clock.now;
     bool has_lost_seat = continue_seats(client, record, &last);
     client_unlock(client);
-    spent_count += record_is_spent(record, now.wall_ms);
-    if (has_lost_seat && record_is_spent(record, now.wall_ms))
+    expired_count += record_is_expired(record, now.wall_ms);
+    if (has_lost_seat && record_is_expired(record, now.wall_ms))
       refresher_queue(client, record->id, CAUSE_DENIED, now.monotonic_ms);
     if (starts_due && record_is_due(record, now.wall_ms) && !last_attempt_takes_hour(&last, now.wall_ms))
       refresher_queue(client, record->id, CAUSE_DUE, now.monotonic_ms);
@@ -145,7 +145,7 @@ static size_t review(lic_client *client, bool starts_due) {
   }
   monitor_unlock(&client->monitor);
   records_free(records);
-  return spent_count;
+  return expired_count;
 }
 
 void refresher_review(lic_client *client) {

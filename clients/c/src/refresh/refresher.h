@@ -10,7 +10,7 @@ enum { REVIEW_EVERY_MS = 600000 };
 
 enum refresh_cause {
   CAUSE_DUE,
-  /** The activation is spent, and has denied a call. */
+  /** The activation is expired, and has denied a call. */
   CAUSE_DENIED,
   /** It lacks what a call wants, which the user may just have paid for. */
   CAUSE_LACKING,
@@ -19,7 +19,7 @@ enum refresh_cause {
 /** `since_ms` is when the call began that has the cause. Returns whether it has queued a refresh. */
 bool refresher_queue(lic_client *client, const char *id, enum refresh_cause cause, int64_t since_ms);
 
-/** Like refresher_review(), but always starts the refreshes that are due. Returns how many activations are spent. */
+/** Like refresher_review(), but always starts the refreshes that are due. Returns how many activations are expired. */
 size_t refresher_start_due(lic_client *client);
 
 /** Lets the seats continue under the latest records, whoever has fetched them, and starts what is due meanwhile. */

@@ -10,7 +10,7 @@
 enum {
   /** A clock that is set back after a crash gains at most this. */
   MARK_EVERY_MS = 60000,
-  /** A later time is not recorded, so that one start with a wrong year does not end the borrow for good. */
+  /** A later time is not recorded, so that one start with a wrong year does not end the borrow permanently. */
   RECORDED_DAYS_PAST_END_MAX = 30,
 };
 

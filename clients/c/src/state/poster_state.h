@@ -2,7 +2,7 @@
 #ifndef LIC_STATE_POSTER_STATE_H
 #define LIC_STATE_POSTER_STATE_H
 
-#include "activation/repeats.h"
+#include "activation/retries.h"
 #include "activation/route.h"
 #include "system/system.h"
 

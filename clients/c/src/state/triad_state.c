@@ -6,7 +6,7 @@ void triads_free(struct triad *first) {
   for (struct triad *triad = first; triad != NULL; triad = first) {
     first = triad->next;
     engine_free(&triad->engine);
-    free(triad->network.ways.of_system);
+    free(triad->network.routing.of_system);
     free(triad);
   }
 }

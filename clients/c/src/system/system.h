@@ -106,7 +106,7 @@ bool thread_is_current(const struct thread *thread);
 int thread_defer_cancellation(void);
 void thread_restore_cancellation(int state);
 
-/** Keeps the shared object that contains this library loaded for good, since threads may outlast its unloading. */
+/** Keeps the shared object that contains this library loaded forever, since threads may outlast its unloading. */
 void system_pin_library(void);
 
 /** The same for the shared object that contains this address, if there is one. */

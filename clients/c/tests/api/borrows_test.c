@@ -19,7 +19,7 @@ static void note_end(void *signal, lic_seat *seat, lic_state state) {
   signal_raise(signal);
 }
 
-/** LIC_DEAD_SERVER names a port that takes no connections. */
+/** LIC_DEAD_SERVER names a port that accepts no connections. */
 static void checkouts_without_a_server_share_the_borrowed_seats(void) {
   lic_client *client = open_client(getenv("LIC_DEAD_SERVER"));
   lic_request request = borrow_request(2);

@@ -1,6 +1,6 @@
-// The records and threads of hosted seats, while their address is out of reach. The conformance suite has a server.
+// The records and threads of hosted seats, while their address is unreachable. The conformance suite has a server.
 #include "api.h"
-#include "borrow/lender.h"
+#include "borrow/borrow_issuer.h"
 #include "client/client.h"
 #include "hosted_service.h"
 #include "refresh/hosted_keys.h"
@@ -258,7 +258,7 @@ static void forget_outage_and_check_in(void *context, int32_t position) {
   lic_checkin(holder->seat);
 }
 
-/** Without a refusal, the key gets a record whose address is out of reach. */
+/** Without a refusal, the key gets a record whose address is unreachable. */
 static void the_poll_of_a_waiting_checkout_does_not_post_the_key(const char *refusal) {
   struct keeper holder = {.service = {.refusal = refusal}};
   write_hosted_record(holder.service.record, closed_port(), 1);
@@ -331,10 +331,10 @@ static void a_borrow_passes_servers_that_lack_its_feature(void) {
   CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
   lic_error error;
   const struct borrowing borrowing = {.client = client, .error = &error};
-  CHECK(!lender_ask_first(&borrowing, lend_only_hosted_seats, &(bool){false}));
+  CHECK(!borrow_issuer_ask_first(&borrowing, lend_only_hosted_seats, &(bool){false}));
   CHECK_FOR(error.message, failure_is(&error, "NO_SERVER"));
   // After their outage, the hosted seats are asked last.
-  CHECK_FOR(error.message, lender_ask_first(&borrowing, lend_only_hosted_seats, &(bool){true}));
+  CHECK_FOR(error.message, borrow_issuer_ask_first(&borrowing, lend_only_hosted_seats, &(bool){true}));
   deactivate_and_close(client);
 }
 

@@ -38,7 +38,7 @@ static void a_waker_never_blocks(void) {
   sockets_stop();
 }
 
-/** A deadline on the wrong clock would end each wait at once, or never. */
+/** A deadline on the wrong clock would end each wait immediately, or never. */
 static void a_timed_wait_takes_its_time(void) {
   struct monitor monitor;
   monitor_init(&monitor);

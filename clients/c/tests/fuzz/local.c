@@ -162,7 +162,7 @@ void fuzz_activation(const struct buffer *input) {
   CHECK_FOR(record->stem, text_consists_of(record->stem, LETTERS DIGITS "._-") && strstr(record->stem, record->id));
   if (record->is_hosted) check_hosted_record(record);
   record->is_usable = true;
-  CHECK(!record_is_due(record, LONG_AGO_MS) && record_is_spent(record, NEVER_MS));
+  CHECK(!record_is_due(record, LONG_AGO_MS) && record_is_expired(record, NEVER_MS));
   records_add(&record, record_parse(input));
   CHECK(record->is_usable && record->next == NULL);
   records_free(record);

@@ -1,4 +1,4 @@
-// Wrong arguments, and structs of other versions of the header. The client is offline, so it answers at once.
+// Wrong arguments, and structs of other versions of the header. The client is offline, so it answers immediately.
 #include <string.h>
 
 #include "base/failure.h"

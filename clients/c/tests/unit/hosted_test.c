@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "activation/hosted_record.h"
-#include "activation/repeats.h"
+#include "activation/retries.h"
 #include "base/failure.h"
 #include "check.h"
 #include "network/network.h"
@@ -83,28 +83,28 @@ static void keeps_the_first_pause_while_a_lost_seat_gets_no_answer(void) {
   CHECK(pause_after_ms(refused, true) == 160000);
 }
 
-static void repeats_only_after_short_faults(void) {
+static void retries_only_after_short_faults(void) {
   for (int32_t status = 0; status < 600; status++) {
     bool is_short = status == 429 || status == 502 || status == 503 || status == 504;
-    CHECK(repeats_allow(REPEATS_AFTER_INTERRUPTION, &(struct post_outcome){.status = status}) == is_short);
+    CHECK(retries_allow(RETRIES_AFTER_INTERRUPTION, &(struct post_outcome){.status = status}) == is_short);
   }
   const struct post_outcome broken = {.fault = LIC_POST_BROKEN};
   const struct post_outcome refused = {.fault = LIC_POST_REFUSED};
-  CHECK(repeats_allow(REPEATS_AFTER_INTERRUPTION, &broken) && !repeats_allow(REPEATS_NEVER, &broken));
-  CHECK(repeats_allow(REPEATS_UNTIL_REACHED, &refused) && !repeats_allow(REPEATS_AFTER_INTERRUPTION, &refused));
-  CHECK(!repeats_allow(REPEATS_UNTIL_REACHED, &(struct post_outcome){.fault = LIC_POST_CERTIFICATE}));
+  CHECK(retries_allow(RETRIES_AFTER_INTERRUPTION, &broken) && !retries_allow(RETRIES_NEVER, &broken));
+  CHECK(retries_allow(RETRIES_UNTIL_REACHED, &refused) && !retries_allow(RETRIES_AFTER_INTERRUPTION, &refused));
+  CHECK(!retries_allow(RETRIES_UNTIL_REACHED, &(struct post_outcome){.fault = LIC_POST_CERTIFICATE}));
 }
 
-static void pauses_between_repeats(void) {
+static void pauses_between_retries(void) {
   static const int64_t least_ms[] = {250, 500, 1000, 2000, 2000};
   for (int i = 0; i < 5; i++) {
-    int64_t pause_ms = repeats_pause_ms(i, &(struct post_outcome){0});
+    int64_t pause_ms = retries_backoff_ms(i, &(struct post_outcome){0});
     CHECK(pause_ms >= least_ms[i] && pause_ms <= least_ms[i] * 5 / 4);
   }
-  CHECK(repeats_pause_ms(0, &(struct post_outcome){.retry_after_ms = repeats_read_retry_after_ms(" 3 ")}) == 3000);
-  CHECK(repeats_read_retry_after_ms("99999999999999999999999") == INT32_MAX * INT64_C(1000));
+  CHECK(retries_backoff_ms(0, &(struct post_outcome){.retry_after_ms = retries_read_retry_after_ms(" 3 ")}) == 3000);
+  CHECK(retries_read_retry_after_ms("99999999999999999999999") == INT32_MAX * INT64_C(1000));
   static const char *const ignored[] = {NULL, "", "-1", "1.5", "Fri, 01 Jan 2027 00:00:00 GMT"};
-  for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) CHECK(repeats_read_retry_after_ms(ignored[i]) == 0);
+  for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) CHECK(retries_read_retry_after_ms(ignored[i]) == 0);
 }
 
 static void learns_addresses_only_without_access(bool has_access) {
@@ -134,25 +134,25 @@ static void asks_the_system_again_after_a_failure(void) {
   static struct network network;
   struct scene *scene = scene_new();
   struct proxy_settings proxies = {.find_proxy = find_no_proxy};
-  struct way_settings settings = {.for_hosted = &proxies};
+  struct routing_settings settings = {.for_hosted = &proxies};
   struct address_list list = {.count = 1};
-  struct ways *ways = &network.ways;
+  struct routing *routing = &network.routing;
   lic_error error;
   CHECK(address_parse(&list.addresses[0], "tls://hosted.example:443") == ADDRESS_TLS);
   scene->engine.access = (struct access){"id", "secret"};
   network_init(&network, &scene->engine, (struct waker){NO_SOCKET, NO_SOCKET}, &settings, &list, NULL);
-  CHECK(ways_need_system(ways));
-  ways_adopt_system(ways, ways_ask_system(&proxies, &list));
-  CHECK(!ways_need_system(ways) && ways_choose(ways, &list.addresses[0], true).proxy == NULL);
+  CHECK(routing_need_system(routing));
+  routing_adopt_system(routing, routing_ask_system(&proxies, &list));
+  CHECK(!routing_need_system(routing) && routing_choose(routing, &list.addresses[0], true).proxy == NULL);
   fail(&error, "NO_SERVER", "No address has answered.");
   network_advise(&network, 0, &error);
-  CHECK(ways_need_system(ways));
+  CHECK(routing_need_system(routing));
   proxies.find_proxy = find_a_proxy;
-  ways_adopt_system(ways, ways_ask_system(&proxies, &list));
-  CHECK(ways_choose(ways, &list.addresses[0], true).proxy != NULL);
+  routing_adopt_system(routing, routing_ask_system(&proxies, &list));
+  CHECK(routing_choose(routing, &list.addresses[0], true).proxy != NULL);
   network_advise(&network, 0, &error);
-  CHECK(!ways_need_system(ways));
-  free(ways->of_system);
+  CHECK(!routing_need_system(routing));
+  free(routing->of_system);
   scene_free(scene);
 }
 
@@ -168,7 +168,7 @@ static void suspects_the_first_connection_after_an_outage_only_if_it_fails(bool 
   static struct network network;
   struct scene *scene = scene_new();
   struct proxy_settings proxies = {0};
-  struct way_settings settings = {.for_hosted = &proxies};
+  struct routing_settings settings = {.for_hosted = &proxies};
   struct address_list list = {0};
   struct log log = {0};
   struct link *link = engine_link(&scene->engine, 0);
@@ -201,8 +201,8 @@ void test_hosted(void) {
   doubles_the_pause();
   keeps_the_first_pause_during_a_move();
   keeps_the_first_pause_while_a_lost_seat_gets_no_answer();
-  repeats_only_after_short_faults();
-  pauses_between_repeats();
+  retries_only_after_short_faults();
+  pauses_between_retries();
   learns_addresses_only_without_access(false);
   learns_addresses_only_without_access(true);
 }

@@ -5,7 +5,7 @@
 #include "activation/route.h"
 #include "activation/service.h"
 #include "check.h"
-#include "network/ways.h"
+#include "network/routing.h"
 #include "unit.h"
 
 static void reads_urls(void) {
@@ -84,10 +84,10 @@ static void introduces_itself(void) {
 
 static void names_the_domain_to_exempt(void) {
   lic_error error = {.message = "No answer"};
-  ways_advise_on_inspection(&(struct address){"abcdefghij0123456789.seats.example", 443}, &error);
+  routing_advise_on_inspection(&(struct address){"abcdefghij0123456789.seats.example", 443}, &error);
   CHECK_FOR(error.message, text_starts_with(error.message, "No answer. Hosted seats don't work through a proxy") &&
                                strstr(error.message, " exempt seats.example from inspection.") != NULL);
-  ways_advise_on_inspection(&(struct address){"one.seats.example", 443}, &error);
+  routing_advise_on_inspection(&(struct address){"one.seats.example", 443}, &error);
   CHECK_FOR(error.message, strstr(error.message, " exempt one.seats.example from") != NULL);
 }
 

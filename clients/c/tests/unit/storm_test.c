@@ -84,7 +84,7 @@ static void a_frozen_server_gets_half_of_what_is_left(int lease_ms, bool freezes
   scene->ignores_dials = !freezes_after_welcome;
   scene_step(scene);
   scene->ignores_dials = true;
-  // The scene's welcome announces no crowd.
+  // The scene's welcome announces no reconnect storm.
   scene->engine.session.return_over_ms = 60000;
   await_dial(scene);
   CHECK(left_ms(scene) >= lease_ms / 6);

@@ -85,9 +85,9 @@ void test_coverage_case(const struct json *vector) {
   CHECK(steps != NULL);
   for (size_t i = 0; i < list->count; i++) {
     if (json_member(&list->items[i], "claim") != NULL) {
-      const struct json *in_force = json_member(&list->items[i], "licenses") == NULL ? vector : &list->items[i];
+      const struct json *active_files = json_member(&list->items[i], "licenses") == NULL ? vector : &list->items[i];
       struct entitlements entitlements;
-      CHECK(entitlements_read(&entitlements, json_list(in_force, "licenses")));
+      CHECK(entitlements_read(&entitlements, json_list(active_files, "licenses")));
       play_claim(vector, &entitlements, &held, steps, i);
       entitlements_free(&entitlements);
     } else {

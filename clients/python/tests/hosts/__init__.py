@@ -12,7 +12,7 @@ from typing import Any, Iterator
 
 from lic_client import Client
 
-# Less than the hold, after which the servers would reclaim a seat.
+# Less than the reclaim timeout, after which the servers would reclaim a seat.
 BOUND_S = 40
 ROOT = Path(__file__).parents[2]
 

@@ -1,4 +1,4 @@
-"""Hosts that hold a seat of every source at once. `DIRECTORY` has their files."""
+"""Hosts that hold a seat of every source simultaneously. `DIRECTORY` has their files."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from concurrent.futures import ProcessPoolExecutor
 from lic_client import Client, Seat
 
 METHOD, SERVERS, VENDOR_KEY = sys.argv[1:]
-# Less than the hold, after which the servers would reclaim the seat.
+# Less than the reclaim timeout, after which the servers would reclaim the seat.
 BOUND_S = 30
 
 

@@ -320,7 +320,7 @@ public final class LicenseClient implements AutoCloseable {
     Borrowing borrowing = borrowing(file);
     String token = borrowing.tokenToPresent();
     String sent = Borrowing.presentable(token);
-    sources.askLender(() -> Call.present(sent, options.controlWaitMs()), borrowing.serverOf(token));
+    sources.askIssuer(() -> Call.present(sent, options.controlWaitMs()), borrowing.serverOf(token));
   }
 
   /**
@@ -371,7 +371,7 @@ public final class LicenseClient implements AutoCloseable {
     sources().requireServers();
     return new Borrowing(
         file,
-        new ServerLender(sources, options.controlWaitMs()),
+        new ServerIssuer(sources, options.controlWaitMs()),
         options.vendor(),
         options.host(),
         Clocks.SYSTEM);

@@ -146,7 +146,7 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Refuses the servers and borrows that have one of these licenses in force.
+   * Refuses the servers and borrows that have one of these licenses in effect.
    *
    * @param ids the ids of the licenses
    * @return this builder

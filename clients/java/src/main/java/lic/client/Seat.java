@@ -22,7 +22,7 @@ public interface Seat extends AutoCloseable {
      * states follows.
      */
     LOST,
-    /** The seats are gone for good. {@link Seat#end()} says why. */
+    /** The seats are permanently gone. {@link Seat#end()} says why. */
     ENDED
   }
 
@@ -65,8 +65,9 @@ public interface Seat extends AutoCloseable {
   Optional<End> end();
 
   /**
-   * Adds a listener for changes of the state. If the seats are not held now, it is told so at once.
-   * The listeners of a client run one at a time in a background thread, and can't delay heartbeats.
+   * Adds a listener for changes of the state. If the seats are not held now, it is told so
+   * immediately. The listeners of a client run one at a time in a background thread, and can't
+   * delay heartbeats.
    *
    * @param listener gets the new state; {@link State#ENDED} is the last, also after {@link
    *     #close()}

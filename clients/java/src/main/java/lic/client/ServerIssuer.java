@@ -9,7 +9,7 @@ import lic.client.internal.sources.Sources;
 import lic.client.internal.wire.Body;
 
 /** Makes the requests of a borrow at a client's servers. */
-record ServerLender(Sources sources, double timeoutMs) implements Borrowing.Lender {
+record ServerIssuer(Sources sources, double timeoutMs) implements Borrowing.Issuer {
   @Override
   public OptionalDouble timeMs() {
     return ((Body.Status) sources.ask(() -> Call.status(timeoutMs))).timeMs();
@@ -22,6 +22,6 @@ record ServerLender(Sources sources, double timeoutMs) implements Borrowing.Lend
 
   @Override
   public void giveBack(String id, String server) {
-    sources.askLender(() -> Call.giveBack(id, timeoutMs), server);
+    sources.askIssuer(() -> Call.giveBack(id, timeoutMs), server);
   }
 }

@@ -17,7 +17,7 @@ import lic.client.internal.site.Site;
 
 /** A user's environment, and the choices of a product that accepts local licenses. */
 public final class Desktop {
-  /** One seat of {@code compare}, at once. */
+  /** One seat of {@code compare}, immediately. */
   public static final SeatSource.Order COMPARE =
       new SeatSource.Order(
           List.of(new Claim.Wanted("compare", null, null, null, null, 1, 1)), 0, null, null);

@@ -126,7 +126,7 @@ record BorrowToken(
     return withoutDomain(host).equalsIgnoreCase(withoutDomain(otherHost));
   }
 
-  /** The next mark. It ignores an implausible clock, which would end the borrow for good. */
+  /** The next mark. It ignores an implausible clock, which would end the borrow permanently. */
   double advance(double markMs, double wallMs) {
     return wallMs > seats.untilMs() + PLAUSIBLE_MS_MAX ? markMs : Math.max(markMs, wallMs);
   }

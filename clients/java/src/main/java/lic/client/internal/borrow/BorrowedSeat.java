@@ -104,7 +104,7 @@ public final class BorrowedSeat extends LicensedSeat {
     Moment now = clocks.now();
     if (!end.isDone() && markMs(now) >= token.seats().untilMs()) {
       end(EXPIRED);
-      // At once, since the product may exit next.
+      // Immediately, since the product may exit next.
       mark();
     } else if (now.wallMs() >= token.seats().untilMs()) {
       end(FAR_FUTURE);

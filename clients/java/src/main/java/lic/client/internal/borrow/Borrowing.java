@@ -46,7 +46,7 @@ public final class Borrowing {
   public record Result(Instant until, Optional<ClockDifference> wrongClock) {}
 
   /** The requests to the servers. All throw {@link LicenseException}. */
-  public interface Lender {
+  public interface Issuer {
     /** The time of the servers, if they have agreed on one. */
     OptionalDouble timeMs();
 
@@ -58,15 +58,15 @@ public final class Borrowing {
   }
 
   private final BorrowFile file;
-  private final Lender lender;
+  private final Issuer issuer;
   private final Vendor vendor;
   private final String host;
   private final Clocks clocks;
 
   /** For the borrow in this file. */
-  public Borrowing(Path path, Lender lender, Vendor vendor, String host, Clocks clocks) {
+  public Borrowing(Path path, Issuer issuer, Vendor vendor, String host, Clocks clocks) {
     file = BorrowFile.at(path);
-    this.lender = lender;
+    this.issuer = issuer;
     this.vendor = vendor;
     this.host = host;
     this.clocks = clocks;
@@ -163,7 +163,7 @@ public final class Borrowing {
   /** Throws if no server is reached. */
   private ClockCheck compareClocks() {
     try {
-      OptionalDouble theirsMs = lender.timeMs();
+      OptionalDouble theirsMs = issuer.timeMs();
       double wallMs = clocks.now().wallMs();
       return new ClockCheck(Duration.ofMillis((long) (wallMs - theirsMs.orElse(wallMs))));
     } catch (LicenseException cause) {
@@ -190,7 +190,7 @@ public final class Borrowing {
     disable(returning);
     try {
       StoredBorrow.Usable disabled = returning.disabled();
-      lender.giveBack(returning.id(), disabled == null ? null : serverOf(disabled.token()));
+      issuer.giveBack(returning.id(), disabled == null ? null : serverOf(disabled.token()));
     } catch (LicenseException cause) {
       if (!cause.reason().orElse("").equals(NOT_RETURNABLE)) {
         throw cause;
@@ -277,7 +277,7 @@ public final class Borrowing {
   private BorrowToken take(String id, Claim.Wanted wanted, JsonObject ends, double seenMs) {
     String text;
     try {
-      text = lender.borrow(id, wanted, ends);
+      text = issuer.borrow(id, wanted, ends);
     } catch (LicenseException cause) {
       if (!UNDECIDED.contains(cause.code())) {
         file.remove();

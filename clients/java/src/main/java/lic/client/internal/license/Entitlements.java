@@ -27,7 +27,7 @@ public final class Entitlements {
    * the seats of another.
    */
   Entitlements(List<JsonObject> files) {
-    for (JsonObject file : inForce(files)) {
+    for (JsonObject file : activeFiles(files)) {
       for (JsonObject feature : file.objects("features")) {
         unpack(file, feature);
       }
@@ -101,18 +101,18 @@ public final class Entitlements {
   }
 
   /** The files that no other file supersedes. */
-  static List<JsonObject> inForce(List<JsonObject> files) {
+  static List<JsonObject> activeFiles(List<JsonObject> files) {
     var superseded = new HashSet<String>();
     for (JsonObject file : files) {
       superseded.addAll(file.textsIfAny("supersedes"));
     }
-    var inForce = new ArrayList<JsonObject>();
+    var activeFiles = new ArrayList<JsonObject>();
     for (JsonObject file : files) {
       if (!superseded.contains(file.text("id"))) {
-        inForce.add(file);
+        activeFiles.add(file);
       }
     }
-    return inForce;
+    return activeFiles;
   }
 
   boolean has(String feature) {

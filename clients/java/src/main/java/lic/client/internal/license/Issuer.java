@@ -5,10 +5,10 @@ import java.util.List;
 /**
  * A server that has proved its identity key.
  *
- * @param licenses the verified licenses that name it, the one in force first
+ * @param licenses the verified licenses that name it, the active one first
  */
 public record Issuer(String key, List<License> licenses) {
-  /** The license in force. */
+  /** The active license. */
   public License license() {
     return licenses.get(0);
   }

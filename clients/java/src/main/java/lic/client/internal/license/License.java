@@ -16,7 +16,7 @@ import lic.client.internal.json.MalformedException;
 /**
  * The verified license files of a triad.
  *
- * @param ids those of the files in force
+ * @param ids those of the files in effect
  */
 public record License(
     String hash,

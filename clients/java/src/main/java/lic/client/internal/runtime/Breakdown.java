@@ -10,7 +10,7 @@ import javax.net.ssl.SSLHandshakeException;
 
 /** The ways in which an exchange fails, as far as they decide on a repeat or on advice. */
 enum Breakdown {
-  /** Nothing listens at the address. */
+  /** The connection was refused. */
   REFUSED,
   /** An accepted connection was reset or closed. */
   BROKEN,

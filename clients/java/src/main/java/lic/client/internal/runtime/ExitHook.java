@@ -11,7 +11,7 @@ public final class ExitHook {
     thread = Threads.create("lic-exit", action);
   }
 
-  /** Runs the action at once if the JVM is already shutting down. */
+  /** Runs the action immediately if the JVM is already shutting down. */
   public void add() {
     try {
       Runtime.getRuntime().addShutdownHook(thread);

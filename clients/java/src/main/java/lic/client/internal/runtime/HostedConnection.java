@@ -28,7 +28,7 @@ final class HostedConnection implements Connection {
   private final List<Way> dialling = new ArrayList<>();
   private final StringJoiner causes = new StringJoiner("; ");
   private final CountDownLatch decided = new CountDownLatch(1);
-  private boolean hasTwoWays;
+  private boolean hasTwoRoutes;
   private Way winner;
   private boolean isAccepted;
   private boolean hasMessage;
@@ -61,7 +61,7 @@ final class HostedConnection implements Connection {
   @Override
   public void verified() {
     dialer.verified(address);
-    if (hasTwoWays) {
+    if (hasTwoRoutes) {
       dialer.isDirectFirst.set(winner.proxy == null);
     }
   }
@@ -114,11 +114,11 @@ final class HostedConnection implements Connection {
   }
 
   private void begin(ProxyChoice choice) {
-    hasTwoWays = choice.hasFallback();
+    hasTwoRoutes = choice.hasFallback();
     untried.add(new Way(choice.proxy()));
-    if (hasTwoWays && dialer.isDirectFirst.get()) {
+    if (hasTwoRoutes && dialer.isDirectFirst.get()) {
       untried.addFirst(new Way(null));
-    } else if (hasTwoWays) {
+    } else if (hasTwoRoutes) {
       untried.addLast(new Way(null));
     }
     dialNext();
@@ -179,7 +179,7 @@ final class HostedConnection implements Connection {
       dialling.remove(this);
       endRace();
       dialer.secured(address);
-      if (hasTwoWays) {
+      if (hasTwoRoutes) {
         // Until a welcome is verified, this way may be one that stays silent.
         dialer.isDirectFirst.set(proxy != null);
       }
@@ -210,7 +210,7 @@ final class HostedConnection implements Connection {
       }
       connection.abort();
       dialling.remove(this);
-      causes.add(hasTwoWays && proxy == null ? why + " (directly)" : why);
+      causes.add(hasTwoRoutes && proxy == null ? why + " (directly)" : why);
       dialNext();
       if (dialling.isEmpty()) {
         dialer.dialFailed(address, isAccepted);

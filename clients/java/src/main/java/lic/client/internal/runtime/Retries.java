@@ -2,44 +2,47 @@ package lic.client.internal.runtime;
 
 import java.util.Set;
 
-/** When a request to the vendor's service is repeated (docs/reference/activation.md, Requests). */
-public final class Repeats {
+/** When a request to the vendor's service is retried (docs/reference/activation.md, Requests). */
+public final class Retries {
   /** For a refresh, which has its own pauses. */
-  public static final Repeats NONE = new Repeats(Set.of(), 0);
+  public static final Retries NONE = new Retries(Set.of(), 0);
 
   /** For a hosted refresh in the background. It has less time, since a network may swallow it. */
-  public static final Repeats HURRIED = new Repeats(Set.of(), 0);
+  public static final Retries HURRIED = new Retries(Set.of(), 0);
 
   /** For such a refresh while a seat is lost. Without an answer, it leaves a short pause. */
-  public static final Repeats FOR_LOST_SEAT = new Repeats(Set.of(), 0);
+  public static final Retries FOR_LOST_SEAT = new Retries(Set.of(), 0);
 
-  private static final double PAUSE_MS_MIN = 250;
-  private static final double PAUSE_MS_MAX = 2000;
+  private static final double BACKOFF_MS_MIN = 250;
+  private static final double BACKOFF_MS_MAX = 2000;
 
-  /** The jitter makes a pause longer by up to this fraction. */
+  /** The jitter makes a backoff longer by up to this fraction. */
   private static final double JITTER = 0.25;
 
   private final Set<Breakdown> causes;
   private final double withinMs;
 
-  private Repeats(Set<Breakdown> causes, double withinMs) {
+  private Retries(Set<Breakdown> causes, double withinMs) {
     this.causes = causes;
     this.withinMs = withinMs;
   }
 
-  /** For an activation or a deactivation, whose user is told at once that nothing listens. */
-  public static Repeats forUser(double withinMs) {
-    return new Repeats(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN), withinMs);
+  /**
+   * For an activation or a deactivation, whose user is told immediately that the connection was
+   * refused.
+   */
+  public static Retries forUser(double withinMs) {
+    return new Retries(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN), withinMs);
   }
 
   /** For the first record of the key in the variable, which a job needs like a license server. */
-  public static Repeats forJob(double withinMs) {
-    return new Repeats(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN, Breakdown.REFUSED), withinMs);
+  public static Retries forJob(double withinMs) {
+    return new Retries(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN, Breakdown.REFUSED), withinMs);
   }
 
-  /** The pause after so many earlier repeats. {@code random} is from 0 to 1. */
-  static double pauseMs(int repeats, double random) {
-    return Math.min(Math.scalb(PAUSE_MS_MIN, repeats), PAUSE_MS_MAX) * (1 + JITTER * random);
+  /** The backoff after so many earlier retries. {@code random} is from 0 to 1. */
+  static double backoffMs(int retries, double random) {
+    return Math.min(Math.scalb(BACKOFF_MS_MIN, retries), BACKOFF_MS_MAX) * (1 + JITTER * random);
   }
 
   /** Whether the request has less time. */
@@ -47,7 +50,7 @@ public final class Repeats {
     return this == HURRIED || this == FOR_LOST_SEAT;
   }
 
-  /** Whether a repeat may begin so long after the first request. */
+  /** Whether a retry may begin so long after the first request. */
   boolean allows(Breakdown cause, double afterMs) {
     return causes.contains(cause) && afterMs <= withinMs;
   }

@@ -26,8 +26,9 @@ public interface SeatSource {
   List<LicensedFeature> features();
 
   /**
-   * Begins to give all seats back, so that all sources do that at once. Returns the waits for it,
-   * which end within 2 s from now, or 5 s after a silent connection. Idempotent; never throws.
+   * Begins to give all seats back, so that all sources do that simultaneously. Returns the waits
+   * for it, which end within 2 s from now, or 5 s after a silent connection. Idempotent; never
+   * throws.
    */
   default List<Runnable> beginClose() {
     return List.of();

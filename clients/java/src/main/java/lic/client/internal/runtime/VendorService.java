@@ -118,29 +118,29 @@ public final class VendorService {
     }
   }
 
-  /** Like the other {@code post}, without repeats. */
+  /** Like the other {@code post}, without retries. */
   public String post(String path, JsonObject body) {
-    return post(path, body, Repeats.NONE);
+    return post(path, body, Retries.NONE);
   }
 
   /**
    * Returns an answer with status 200. Throws the service's refusal, {@code
    * ACTIVATION_UNAVAILABLE}, {@code CANCELLED} or {@code CLOSED}.
    */
-  public String post(String path, JsonObject body, Repeats repeats) {
+  public String post(String path, JsonObject body, Retries retries) {
     long sinceNanos = System.nanoTime();
     String request = requestOf(path, body.toString());
-    int limitMs = repeats.isHurried() ? HURRIED_REQUEST_MS_MAX : requestMsMax;
+    int limitMs = retries.isHurried() ? HURRIED_REQUEST_MS_MAX : requestMsMax;
     for (int failures = 0; ; failures++) {
       try {
         return textOf(exchange(request, limitMs));
       } catch (RequestFailure failure) {
         double jitter = ThreadLocalRandom.current().nextDouble();
-        double pauseMs = Math.max(Repeats.pauseMs(failures, jitter), failure.retryAfterMs);
-        if (!repeats.allows(failure.breakdown, HttpPost.msSince(sinceNanos) + pauseMs)) {
+        double backoffMs = Math.max(Retries.backoffMs(failures, jitter), failure.retryAfterMs);
+        if (!retries.allows(failure.breakdown, HttpPost.msSince(sinceNanos) + backoffMs)) {
           throw failure.error;
         }
-        pause(pauseMs);
+        pause(backoffMs);
       }
     }
   }

@@ -5,7 +5,7 @@ import lic.client.internal.json.JsonObject;
 
 /**
  * What a client knows of its machine's processes, so that the leader can free the seats of a
- * crashed program at once. No method throws.
+ * crashed program immediately. No method throws.
  */
 public interface ProcessTable {
   /** For a system on which the client can't be sure. */

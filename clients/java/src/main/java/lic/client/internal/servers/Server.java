@@ -61,7 +61,7 @@ final class Server {
     return link == null && step.reached(failedAtMs + Math.min(pauseMs, pauseMsMax));
   }
 
-  /** Whether this connected server is a stand-by of the other, which has gone silent. */
+  /** Whether this connected server is a standby of the other, which has gone silent. */
   boolean followsSilent(Server other) {
     Body.Control leader = other.beforeSilence;
     return leader != null

@@ -22,7 +22,7 @@ public final class Servers {
    * @param handshakeWaitMs how long an accepted dial delays the next
    * @param pauseMsMax the longest pause before an address is dialled again
    */
-  public record Pace(double staggerMs, double handshakeWaitMs, double pauseMsMax) {}
+  public record SearchDelays(double staggerMs, double handshakeWaitMs, double pauseMsMax) {}
 
   private final Map<String, Server> servers = new LinkedHashMap<>();
   private final Dialer dialer;
@@ -30,7 +30,7 @@ public final class Servers {
   private final SecondDial second;
   private final ServerPicks picks = new ServerPicks();
 
-  /** The addresses of the leader, by the newest word of a stand-by. */
+  /** The addresses of the leader, by the newest word of a standby. */
   private List<Server> leader = List.of();
 
   /**
@@ -123,9 +123,9 @@ public final class Servers {
   }
 
   /**
-   * The leader with the highest term, else a stand-by that relays to it, else null.
+   * The leader with the highest term, else a standby that relays to it, else null.
    *
-   * @param relay the stand-by that is in use, or null
+   * @param relay the standby that is in use, or null
    * @param searchFromMs the leader gets some time from then on, before a relay is used
    */
   public Link best(Step step, Link relay, double searchFromMs) {
@@ -189,23 +189,23 @@ public final class Servers {
   }
 
   /** Dials the next address, if that is due. */
-  public void search(Step step, Pace pace) {
+  public void search(Step step, SearchDelays delays) {
     Server next = null;
     for (Server server : servers.values()) {
-      if (server.isDue(step, pace.pauseMsMax) && (next == null || turn(server) < turn(next))) {
+      if (server.isDue(step, delays.pauseMsMax) && (next == null || turn(server) < turn(next))) {
         next = server;
       }
     }
-    if (next != null && !isDelayed(next, step, pace)) {
+    if (next != null && !isDelayed(next, step, delays)) {
       dial(next, step);
     }
-    second.dialIfDue(silent(), pace.handshakeWaitMs, step);
+    second.dialIfDue(silent(), delays.handshakeWaitMs, step);
   }
 
   /** Dials one address of each server without waiting for other dials, except in a first search. */
-  public void dialInParallel(Step step, Pace pace) {
+  public void dialInParallel(Step step, SearchDelays delays) {
     for (Server server : picks.parallel()) {
-      if (server.isDue(step, pace.pauseMsMax)) {
+      if (server.isDue(step, delays.pauseMsMax)) {
         dial(server, step);
       }
     }
@@ -361,14 +361,14 @@ public final class Servers {
   /**
    * A pending dial delays the next, but a dial of another server does not delay that of the leader.
    */
-  private boolean isDelayed(Server next, Step step, Pace pace) {
+  private boolean isDelayed(Server next, Step step, SearchDelays delays) {
     for (Server other : isUntriedLeader(next) ? leader : servers.values()) {
       Link link = other.link;
       if (link != null
           && !link.isReady()
           && !step.reached(
               link.dialled().monotonicMs()
-                  + (link.isAccepted() ? pace.handshakeWaitMs : pace.staggerMs))) {
+                  + (link.isAccepted() ? delays.handshakeWaitMs : delays.staggerMs))) {
         return true;
       }
     }

@@ -106,7 +106,7 @@ public final class Unavailable {
         + " overloaded, or the network may drop large packets. On a VPN, try a lower MTU.";
   }
 
-  /** Stand-bys owe no answer, so the connections to those of a silent leader may be dead too. */
+  /** Standbys owe no answer, so the connections to those of a silent leader may be dead too. */
   private static boolean isAnswering(Server server, Collection<Server> all) {
     return server.isReady() && all.stream().noneMatch(server::followsSilent);
   }

@@ -19,7 +19,7 @@ import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
-import lic.client.internal.wire.Crowd;
+import lic.client.internal.wire.ReconnectStorm;
 import lic.client.internal.wire.ServerMessage;
 
 /**
@@ -73,7 +73,7 @@ public final class ClientLogic {
   public void moveTo(List<Address> addresses, Connection.Network network) {
     dialer.use(network);
     servers.moveTo(addresses, link);
-    timing.announce(Crowd.NONE);
+    timing.announce(ReconnectStorm.NONE);
     timing.endSearch();
   }
 
@@ -240,7 +240,7 @@ public final class ClientLogic {
       }
       dialer.keepReceipt(message);
       if (message.body() instanceof Body.HeartbeatAnswer answer) {
-        timing.announce(answer.crowd());
+        timing.announce(answer.storm());
       }
       if (session.silentSinceMs() > silentSinceMs) {
         link.answered();
@@ -334,7 +334,7 @@ public final class ClientLogic {
     } else {
       term = best.control().term();
       isRelayed = !best.control().isLeader();
-      timing.announce(best.welcome().crowd());
+      timing.announce(best.welcome().storm());
       best.answered();
       best.carriesSession(true);
       best.inbox().clear();
@@ -357,10 +357,10 @@ public final class ClientLogic {
       return;
     }
     if (timing.isParallel()) {
-      servers.dialInParallel(step, timing.pace(step.now()));
+      servers.dialInParallel(step, timing.delays(step.now()));
     }
     if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
-      servers.search(step, timing.pace(step.now()));
+      servers.search(step, timing.delays(step.now()));
       if (watch.isUnavailable() || timing.isLostSoon(step)) {
         servers.redial(step, Patience.LOST_REDIAL_MS, link);
       }

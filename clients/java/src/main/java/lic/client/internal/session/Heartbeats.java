@@ -73,7 +73,9 @@ final class Heartbeats {
     return calls.queued.isEmpty() ? grantsMs : Math.min(grantsMs, queueLeaseMs);
   }
 
-  /** The heartbeat that is due, or null. The first one that announces an exit is due at once. */
+  /**
+   * The heartbeat that is due, or null. The first one that announces an exit is due immediately.
+   */
   JsonObject next(Step step) {
     if (sent != null || !(owesExit() || isRenewalDue(step))) {
       return null;

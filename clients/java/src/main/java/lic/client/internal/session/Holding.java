@@ -119,7 +119,7 @@ public final class Holding {
     }
   }
 
-  /** The listener must not block. A change that it has missed is reported at once. */
+  /** The listener must not block. A change that it has missed is reported immediately. */
   public void watch(Consumer<Seat.State> listener) {
     watchers.add(listener);
   }

@@ -183,7 +183,7 @@ final class Holdings {
     return leasesMs.get();
   }
 
-  /** The shortest lease with the extension in force. Infinite without grants. */
+  /** The shortest lease with the active extension. Infinite without grants. */
   double extendedLeaseMs() {
     return shortestLeaseMs() + lease.extensionMs();
   }

@@ -4,7 +4,7 @@ import java.util.Random;
 import lic.client.internal.servers.Servers;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
-import lic.client.internal.wire.Crowd;
+import lic.client.internal.wire.ReconnectStorm;
 
 /**
  * When a client looks for a leader, and how long it waits for each server (guarantee B4 Gradual
@@ -31,7 +31,7 @@ final class SearchTiming {
   private final Holdings holdings;
   private final LeaderWatch watch;
   private final Random random;
-  private Crowd crowd = Crowd.NONE;
+  private ReconnectStorm storm = ReconnectStorm.NONE;
   private double fromMs = Double.POSITIVE_INFINITY;
 
   SearchTiming(Session session, LeaderWatch watch, Random random) {
@@ -42,8 +42,8 @@ final class SearchTiming {
   }
 
   /** Is told what the session's server has announced. */
-  void announce(Crowd announced) {
-    crowd = announced;
+  void announce(ReconnectStorm announced) {
+    storm = announced;
   }
 
   /** When the search begins or has begun, monotonic. Infinite while none is needed. */
@@ -62,7 +62,7 @@ final class SearchTiming {
    */
   boolean isDue(Step step) {
     if (fromMs == Double.POSITIVE_INFINITY) {
-      double withinMs = Math.min(crowd.spreadOverMs(), holdings.extendedLeaseMs() / 4);
+      double withinMs = Math.min(storm.spreadOverMs(), holdings.extendedLeaseMs() / 4);
       fromMs = step.nowMs() + random.nextDouble() * withinMs;
       step.again();
     }
@@ -77,10 +77,10 @@ final class SearchTiming {
    * A client that only holds seats can do without a server for a while, and waits longer for a busy
    * one.
    */
-  Servers.Pace pace(Moment now) {
-    double returnOverMs = isUnconfirmed(now) ? 0 : crowd.returnOverMs();
+  Servers.SearchDelays delays(Moment now) {
+    double returnOverMs = isUnconfirmed(now) ? 0 : storm.returnOverMs();
     if (session.calls.isAwaited() || watch.isInGrace()) {
-      return new Servers.Pace(
+      return new Servers.SearchDelays(
           Math.max(STAGGER_MS_MIN, returnOverMs / 100),
           Math.max(HANDSHAKE_WAIT_MS_MIN, returnOverMs / 10),
           PAUSE_MS_MAX_URGENT);
@@ -94,7 +94,7 @@ final class SearchTiming {
     // The server that is tried first may be frozen or dead too, so the next one gets as much time.
     double leftMs = Math.min(leaseMs, holdings.heldUntilMs(now) - fromMs);
     double waitMsMax = Math.max(LATE_WAIT_MS, leftMs / 2);
-    return new Servers.Pace(
+    return new Servers.SearchDelays(
         Math.min(staggerMs, waitMsMax),
         Math.min(Math.max(HANDSHAKE_WAIT_MS_MIN, spareMs), waitMsMax),
         Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
@@ -105,7 +105,7 @@ final class SearchTiming {
    * reconnect storm keeps its stagger.
    */
   boolean isParallel() {
-    return session.calls.isAwaited() && crowd.returnOverMs() == 0;
+    return session.calls.isAwaited() && storm.returnOverMs() == 0;
   }
 
   /** Whether a seat is lost, or is about to be although the search has had time for its dials. */

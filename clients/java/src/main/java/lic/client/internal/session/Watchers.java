@@ -15,7 +15,7 @@ public final class Watchers {
     return reported;
   }
 
-  /** A change that the watcher has missed is reported at once. */
+  /** A change that the watcher has missed is reported immediately. */
   public synchronized void add(Consumer<Seat.State> watcher) {
     if (reported != Seat.State.ENDED) {
       watchers.add(watcher);

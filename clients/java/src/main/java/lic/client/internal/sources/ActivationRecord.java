@@ -84,12 +84,12 @@ record ActivationRecord(
     return license instanceof LicenseChecks.Usable;
   }
 
-  boolean isSpent(double nowMs) {
+  boolean isExpired(double nowMs) {
     return !isUsable() || nowMs >= timeMs("fileEndsAtMs");
   }
 
   boolean isDue(double nowMs) {
-    return isSpent(nowMs) || nowMs >= timeMs("refreshAtMs");
+    return isExpired(nowMs) || nowMs >= timeMs("refreshAtMs");
   }
 
   /** Returns the error with which this record has failed a call as ended or unusable. */

@@ -15,7 +15,7 @@ import lic.client.internal.license.Dates;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.local.Machine;
 import lic.client.internal.runtime.Options;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 import lic.client.internal.runtime.VendorService;
 import lic.client.internal.time.Clocks;
 
@@ -31,7 +31,7 @@ public final class Activations {
   private final Options options;
   private final RecordFiles files;
   private final Clocks clocks;
-  private final Repeats repeats;
+  private final Retries retries;
 
   /** Lets held seats continue under a new record. */
   private final Runnable onSaved;
@@ -40,7 +40,7 @@ public final class Activations {
     this.options = options;
     this.clocks = clocks;
     this.onSaved = onSaved;
-    repeats = Repeats.forUser(options.controlWaitMs());
+    retries = Retries.forUser(options.controlWaitMs());
     files = new RecordFiles(options);
     records = new ActivationRecords(options, checks, files);
     hosted = new HostedRecords(options, files);
@@ -116,8 +116,8 @@ public final class Activations {
     release(new ActivationChoice(atLeastOne()).choose(idOrFeature));
   }
 
-  List<ActivationRecord> spent() {
-    return records.read().stream().filter(one -> one.isSpent(clocks.now().wallMs())).toList();
+  List<ActivationRecord> expired() {
+    return records.read().stream().filter(one -> one.isExpired(clocks.now().wallMs())).toList();
   }
 
   boolean mayBeRefreshed(ActivationRecord record) {
@@ -126,8 +126,8 @@ public final class Activations {
   }
 
   /** Returns the record for a hosted key, and saves nothing. */
-  HostedRecord redeem(String key, Repeats repeats) {
-    return hostedIn(service.post("/v1/activate", requestWithoutHostId(key), repeats));
+  HostedRecord redeem(String key, Retries retries) {
+    return hostedIn(service.post("/v1/activate", requestWithoutHostId(key), retries));
   }
 
   /**
@@ -137,7 +137,7 @@ public final class Activations {
    * @param pause gives the last attempt the pause that follows this request
    */
   boolean requestIf(
-      Activated old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause, Repeats ofRefresh) {
+      Activated old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause, Retries ofRefresh) {
     double atMs = clocks.now().wallMs();
     if (!attempts.update(
         old,
@@ -157,7 +157,7 @@ public final class Activations {
   }
 
   /** Makes the request, and writes its result as the attempt that began at {@code atMs}. */
-  private void refreshOne(Activated old, double atMs, Repeats ofRefresh) {
+  private void refreshOne(Activated old, double atMs, Retries ofRefresh) {
     Activated record;
     try {
       record = fetchNext(old, ofRefresh);
@@ -185,7 +185,7 @@ public final class Activations {
     attempts.update(record, last -> endsPause ? Attempt.at(atMs) : last.succeeded(atMs));
   }
 
-  private Activated fetchNext(Activated old, Repeats ofRefresh) {
+  private Activated fetchNext(Activated old, Retries ofRefresh) {
     JsonObject body = tokenOf(old).with("vendorKeys", vendorKeys());
     Activated record;
     if (old instanceof HostedRecord) {
@@ -212,12 +212,12 @@ public final class Activations {
     } catch (LicenseException noHostId) {
       return postWithoutHostId(request, noHostId);
     }
-    return service.post("/v1/activate", request.with(host), repeats);
+    return service.post("/v1/activate", request.with(host), retries);
   }
 
   private String postWithoutHostId(JsonObject request, LicenseException noHostId) {
     try {
-      return service.post("/v1/activate", request, repeats);
+      return service.post("/v1/activate", request, retries);
     } catch (LicenseException cause) {
       if (isCutShort(cause)) {
         throw cause;
@@ -279,7 +279,7 @@ public final class Activations {
       hosted.remove(record.id());
       return;
     }
-    String answer = service.post("/v1/deactivate", tokenOf(record), repeats);
+    String answer = service.post("/v1/deactivate", tokenOf(record), retries);
     if (!VendorService.objectIn(answer).has("isReleased", true)) {
       throw service.unavailable("its response does not confirm the release");
     }
@@ -311,7 +311,7 @@ public final class Activations {
     var errors = new ArrayList<LicenseException>();
     for (Activated record : chosen) {
       try {
-        refreshOne(record, clocks.now().wallMs(), Repeats.NONE);
+        refreshOne(record, clocks.now().wallMs(), Retries.NONE);
       } catch (LicenseException cause) {
         errors.add(isCutShort(cause) ? 0 : errors.size(), cause);
       }
@@ -332,7 +332,7 @@ public final class Activations {
     double nowMs = clocks.now().wallMs();
     boolean isUrgent =
         record instanceof ActivationRecord file
-            && (file.isSpent(nowMs) || nowMs >= file.timeMs("urgentAtMs"));
+            && (file.isExpired(nowMs) || nowMs >= file.timeMs("urgentAtMs"));
     return new Activation(
         record.id(),
         record.fields().text("licensee"),

@@ -32,7 +32,7 @@ final class Advice {
   static LicenseException onExpiry(
       FailedSource best, List<FailedSource> tried, Activations activations, Options options) {
     Optional<ActivationRecord> ended =
-        activations.spent().stream()
+        activations.expired().stream()
             .filter(one -> one.isUsable() && one.denialIn(tried).isPresent())
             .min(Comparator.comparing(one -> activations.attempts.read(one).isRefused()));
     if (ended.isEmpty()) {

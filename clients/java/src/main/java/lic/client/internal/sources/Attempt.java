@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.local.Processes;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 
 /** A user's last refresh of one activation (clients/README.md, The last attempt). */
 record Attempt(JsonObject fields) {
@@ -121,9 +121,9 @@ record Attempt(JsonObject fields) {
    * Returns this failed attempt with the first pause of an outage if it was hurried for a lost seat
    * and has got no answer, so that the seat is back soon after the network.
    */
-  Attempt pausedIfCutOff(Repeats repeats, double random) {
+  Attempt pausedIfCutOff(Retries retries, double random) {
     boolean isCutOff =
-        repeats == Repeats.FOR_LOST_SEAT && fields.has("code", "ACTIVATION_UNAVAILABLE");
+        retries == Retries.FOR_LOST_SEAT && fields.has("code", "ACTIVATION_UNAVAILABLE");
     return isCutOff ? paused(OUTAGE_PAUSE_MS_MIN * (1 - JITTER * random)) : this;
   }
 

@@ -3,7 +3,7 @@ package lic.client.internal.sources;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 
 /** A customer's right to hosted seats: an activation, or the key in the vendor's variable. */
 interface HostedKey {
@@ -22,13 +22,13 @@ interface HostedKey {
    *
    * @param record null if the key has none yet
    * @param pause gives the last attempt the pause that follows this request
-   * @param repeats applies if the key has a record
+   * @param retries applies if the key has a record
    */
   boolean requestIf(
       HostedRecord record,
       Predicate<Attempt> isFree,
       UnaryOperator<Attempt> pause,
-      Repeats repeats);
+      Retries retries);
 
   /** A key that was typed. All processes of a user share its record and its attempts. */
   record OfActivation(String id, Activations activations) implements HostedKey {
@@ -52,8 +52,8 @@ interface HostedKey {
         HostedRecord record,
         Predicate<Attempt> isFree,
         UnaryOperator<Attempt> pause,
-        Repeats repeats) {
-      return activations.requestIf(record, isFree, pause, repeats);
+        Retries retries) {
+      return activations.requestIf(record, isFree, pause, retries);
     }
   }
 }

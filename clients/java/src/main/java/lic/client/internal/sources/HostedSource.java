@@ -15,7 +15,7 @@ import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.ProxyFallbackDialer;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Access;
 import lic.client.internal.servers.Address;
@@ -101,7 +101,7 @@ final class HostedSource {
     boolean isDue = wallMs() >= record.timeMs("refreshAtMs");
     Predicate<Attempt> isFree = last -> !last.takesHour(wallMs());
     if (isDue && isFree.test(key.attempt(record))) {
-      refresh(() -> key.requestIf(record, isFree, UnaryOperator.identity(), repeats()));
+      refresh(() -> key.requestIf(record, isFree, UnaryOperator.identity(), retries()));
     }
     return isDue;
   }
@@ -116,7 +116,7 @@ final class HostedSource {
                   key.read().orElse(record),
                   last -> last.isFree(wallMs()),
                   last -> last.pausedForOutage(wallMs(), jitter),
-                  repeats());
+                  retries());
           // The request of another process serves this one too.
           boolean isOpen = true;
           while (isOpen && key.attempt(record).isRunning(wallMs())) {
@@ -252,9 +252,9 @@ final class HostedSource {
     return dialer != null && dialer.find(ProxyFallbackDialer.Outcome.REFUSED).isPresent();
   }
 
-  private Repeats repeats() {
+  private Retries retries() {
     boolean hasLostSeat = held.stream().anyMatch(one -> one.reported() == Seat.State.LOST);
-    return hasLostSeat ? Repeats.FOR_LOST_SEAT : Repeats.HURRIED;
+    return hasLostSeat ? Retries.FOR_LOST_SEAT : Retries.HURRIED;
   }
 
   /** {@code request} returns whether it has asked the service. */
@@ -278,7 +278,7 @@ final class HostedSource {
   /** The last answer of the service may be older than the reason for the refusal. */
   private void requestDespitePause() {
     Predicate<Attempt> isFree = last -> last.isFreeForRefusedCall(wallMs());
-    key.requestIf(key.read().orElse(record), isFree, UnaryOperator.identity(), Repeats.NONE);
+    key.requestIf(key.read().orElse(record), isFree, UnaryOperator.identity(), Retries.NONE);
   }
 
   private double wallMs() {

@@ -40,7 +40,7 @@ final class HostedSources {
             : new HostedSource(
                 new VariableKey(
                     variable,
-                    repeats -> activations.redeem(key, repeats),
+                    retries -> activations.redeem(key, retries),
                     options.controlWaitMs(),
                     clocks),
                 this);

@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
 
@@ -61,16 +61,16 @@ final class Refresher {
   }
 
   /** Waits for the refresh of records that have denied a call. Returns whether one was replaced. */
-  boolean revive(List<ActivationRecord> spent) {
+  boolean revive(List<ActivationRecord> expired) {
     double recentMs = clocks.now().monotonicMs() - RETRY_MS;
-    awaitWhole(spent);
-    for (ActivationRecord record : spent) {
+    awaitWhole(expired);
+    for (ActivationRecord record : expired) {
       if (endedAtMs.getOrDefault(record.id(), recentMs) <= recentMs) {
         flights.begin(record.id(), 0, () -> followOrRequest(record));
       }
     }
-    awaitWhole(spent);
-    return isAnyReplaced(spent);
+    awaitWhole(expired);
+    return isAnyReplaced(expired);
   }
 
   /**
@@ -127,14 +127,14 @@ final class Refresher {
     do {
       Attempt seen = attempts.read(record);
       // The record is read second, because a process saves it before it ends its attempt.
-      var spent = records.find(record.id()).filter(one -> one.isSpent(wallMs()));
+      var expired = records.find(record.id()).filter(one -> one.isExpired(wallMs()));
       if (seen.fields().has("code") && !seen.isSame(first)) {
         endedAtMs.put(record.id(), clocks.now().monotonicMs());
         return;
-      } else if (spent.isEmpty()
+      } else if (expired.isEmpty()
           || !seen.isRunning(wallMs())
               && requestIf(
-                  spent.get(),
+                  expired.get(),
                   last -> last.atMs() <= seen.atMs() && !last.isRunning(wallMs()),
                   UnaryOperator.identity())) {
         return;
@@ -144,15 +144,15 @@ final class Refresher {
 
   private boolean requestIf(
       ActivationRecord old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
-    boolean isMade = activations.requestIf(old, isFree, pause, Repeats.NONE);
+    boolean isMade = activations.requestIf(old, isFree, pause, Retries.NONE);
     if (isMade) {
       endedAtMs.put(old.id(), clocks.now().monotonicMs());
     }
     return isMade;
   }
 
-  private void awaitWhole(List<ActivationRecord> spent) {
-    spent.forEach(one -> flights.await(one.id(), Double.POSITIVE_INFINITY));
+  private void awaitWhole(List<ActivationRecord> expired) {
+    expired.forEach(one -> flights.await(one.id(), Double.POSITIVE_INFINITY));
   }
 
   private void keepChecking() {

@@ -67,17 +67,17 @@ public final class Retakes {
     };
   }
 
-  /** {@code EXPIRED} is not final while the vendor may still refresh a spent activation. */
+  /** {@code EXPIRED} is not final while the vendor may still refresh an expired activation. */
   private static LicensedSeat checkoutOnceRefreshed(Sources sources, SeatSource.Order order)
       throws InterruptedException {
     while (true) {
       // Another process may replace these records just after they have denied the checkout.
-      List<ActivationRecord> spent = sources.spent();
+      List<ActivationRecord> expired = sources.expired();
       try {
         return sources.checkout(order).get(0);
       } catch (LicenseException cause) {
         if (!cause.code().equals("EXPIRED")
-            || spent.stream().noneMatch(one -> sources.activations().mayBeRefreshed(one))) {
+            || expired.stream().noneMatch(one -> sources.activations().mayBeRefreshed(one))) {
           throw cause;
         }
       }

@@ -62,13 +62,13 @@ abstract class Round<T> {
       if (source instanceof HostedVisit || !haveServersAnswered) {
         attempt(source);
       }
-      // Servers that were out of reach may have turned out to be another vendor's.
+      // Servers that were unreachable may have turned out to be another vendor's.
       tryLast(plan.last(), postponed);
     }
   }
 
   /**
-   * If all sources have failed, waits for the refreshes of hosted seats that were out of reach, and
+   * If all sources have failed, waits for the refreshes of hosted seats that were unreachable, and
    * tries those again whose record has changed.
    */
   final void awaitHosted(Clocks clocks) {

@@ -26,7 +26,7 @@ final class SourceList {
   /** The customer's sources in order, and then the product's fallback servers or its trial. */
   record Plan(List<SeatSource> first, List<SeatSource> last) {
     /** A plan for each hosted key, and then one for all other sources. */
-    List<Plan> byLender() {
+    List<Plan> byIssuer() {
       var plans = new ArrayList<Plan>();
       var others = new ArrayList<SeatSource>();
       for (SeatSource source : first) {

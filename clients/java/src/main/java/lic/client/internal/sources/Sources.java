@@ -125,15 +125,15 @@ public final class Sources {
   }
 
   /**
-   * Makes a call about a borrow at each hosted key and then at the other servers, until the lender
+   * Makes a call about a borrow at each hosted key and then at the other servers, until the issuer
    * has answered. The first answer proves nothing, since servers confirm any unknown id's return.
    *
    * @param server the server that has signed the borrow; null if that is unknown
    */
-  public void askLender(Supplier<Call> calls, String server) {
+  public void askIssuer(Supplier<Call> calls, String server) {
     var errors = new ArrayList<LicenseException>();
     boolean isAnswered = false;
-    for (SourceList.Plan plan : servers().byLender()) {
+    for (SourceList.Plan plan : servers().byIssuer()) {
       var round = new AtServers(calls, false);
       try {
         resultsOf(round, plan);
@@ -150,7 +150,7 @@ public final class Sources {
       }
     }
     if (isAnswered) {
-      // Neither an ended key nor a request that got no token may block the file for good.
+      // Neither an ended key nor a request that got no token may block the file forever.
       errors.removeIf(error -> server == null || Attempt.isFinalRefusal(error));
     }
     if (!errors.isEmpty()) {
@@ -189,11 +189,11 @@ public final class Sources {
     if (mayAsk) {
       refreshIfDue();
     }
-    List<ActivationRecord> spent = spent();
+    List<ActivationRecord> expired = expired();
     Round<T> round = rounds.get();
     round.run(list.scan(), mayAsk);
     round.awaitHosted(clocks);
-    if (mayAsk && revive(spent, round)) {
+    if (mayAsk && revive(expired, round)) {
       round = rounds.get();
       round.run(list.scan(), false);
     }
@@ -212,8 +212,8 @@ public final class Sources {
     }
   }
 
-  List<ActivationRecord> spent() {
-    return refresher == null ? List.of() : activations().spent();
+  List<ActivationRecord> expired() {
+    return refresher == null ? List.of() : activations().expired();
   }
 
   boolean isActivated(Source name) {
@@ -222,7 +222,7 @@ public final class Sources {
 
   /** {@code refreshed} has the ids of the activations for which this call has made a request. */
   private Checkout firstRound(SeatSource.Order order, double untilMs, Set<String> refreshed) {
-    List<ActivationRecord> spent = spent();
+    List<ActivationRecord> expired = expired();
     List<ActivationRecord> all = refresher == null ? List.of() : activations().records.read();
     var round = new Checkout(order, untilMs);
     round.run(list.scan(), true);
@@ -233,10 +233,10 @@ public final class Sources {
     }
     List<ActivationRecord> lacking =
         all.stream()
-            .filter(one -> !one.isSpent(clocks.now().wallMs()) && one.lacksIn(round.failures()))
+            .filter(one -> !one.isExpired(clocks.now().wallMs()) && one.lacksIn(round.failures()))
             .toList();
     boolean isExtended = refresher.lookForPurchase(lacking, refreshed);
-    boolean isRevived = revive(spent, round);
+    boolean isRevived = revive(expired, round);
     return isExtended || isRevived ? laterRound(order) : round;
   }
 
@@ -252,9 +252,10 @@ public final class Sources {
     return refresher == null ? Set.of() : refresher.beforeCall();
   }
 
-  /** Returns whether a record that was spent before a round, and has denied it, is replaced. */
-  private boolean revive(List<ActivationRecord> spent, Round<?> round) {
-    var denying = spent.stream().filter(one -> one.denialIn(round.failures()).isPresent()).toList();
+  /** Returns whether a record that was expired before a round, and has denied it, is replaced. */
+  private boolean revive(List<ActivationRecord> expired, Round<?> round) {
+    var denying =
+        expired.stream().filter(one -> one.denialIn(round.failures()).isPresent()).toList();
     return round.results.isEmpty() && !denying.isEmpty() && refresher.revive(denying);
   }
 

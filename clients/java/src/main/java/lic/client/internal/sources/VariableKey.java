@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 import lic.client.internal.time.Clocks;
 
 /** The hosted key in the vendor's variable. Its record and its last attempt stay in memory. */
@@ -20,18 +20,18 @@ final class VariableKey implements HostedKey {
   private static final Set<String> TEMPORARY = Set.of("ACTIVATION_UNAVAILABLE", "NEEDS_CLERK");
 
   private final String variable;
-  private final Function<Repeats, HostedRecord> post;
-  private final Repeats firstRepeats;
+  private final Function<Retries, HostedRecord> post;
+  private final Retries firstRetries;
   private final Clocks clocks;
   private volatile HostedRecord newest;
   private volatile Attempt last = new Attempt(JsonObject.EMPTY);
 
   /** {@code post} sends the key to the service. */
   VariableKey(
-      String variable, Function<Repeats, HostedRecord> post, double controlWaitMs, Clocks clocks) {
+      String variable, Function<Retries, HostedRecord> post, double controlWaitMs, Clocks clocks) {
     this.variable = variable;
     this.post = post;
-    firstRepeats = Repeats.forJob(controlWaitMs);
+    firstRetries = Retries.forJob(controlWaitMs);
     this.clocks = clocks;
   }
 
@@ -55,7 +55,7 @@ final class VariableKey implements HostedKey {
       HostedRecord record,
       Predicate<Attempt> isFree,
       UnaryOperator<Attempt> pause,
-      Repeats repeats) {
+      Retries retries) {
     if (!isFree.test(last)) {
       return false;
     }
@@ -64,7 +64,7 @@ final class VariableKey implements HostedKey {
     Attempt kept = record == null ? Attempt.at(0) : pause.apply(last.withoutOldPause(nowMs));
     last = kept.succeeded(nowMs);
     try {
-      newest = post.apply(record == null ? firstRepeats : repeats);
+      newest = post.apply(record == null ? firstRetries : retries);
     } catch (LicenseException cause) {
       double jitter = ThreadLocalRandom.current().nextDouble();
       last =
@@ -72,7 +72,7 @@ final class VariableKey implements HostedKey {
               ? firstFailure(cause)
               : new Attempt(last.fields().with(Attempt.failure(cause)))
                   .pausedIfMoving()
-                  .pausedIfCutOff(repeats, jitter);
+                  .pausedIfCutOff(retries, jitter);
     }
     return true;
   }

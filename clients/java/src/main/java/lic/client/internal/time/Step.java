@@ -49,8 +49,8 @@ public final class Step {
   }
 
   /**
-   * Asks for another pass at once, because something has changed that earlier parts of this pass
-   * depend on.
+   * Asks for another pass immediately, because something has changed that earlier parts of this
+   * pass depend on.
    */
   public void again() {
     nextMs = nowMs();

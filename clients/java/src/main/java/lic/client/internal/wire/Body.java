@@ -16,7 +16,7 @@ public sealed interface Body {
       String serverKey,
       double repeatAfterMs,
       double leaseMs,
-      Crowd crowd,
+      ReconnectStorm storm,
       boolean hasBookings,
       boolean hasExits,
       Control control,
@@ -70,7 +70,8 @@ public sealed interface Body {
       implements Body {}
 
   /** A quorum has confirmed the session. */
-  record HeartbeatAnswer(long number, double leaseMs, Crowd crowd, Ends ending) implements Body {}
+  record HeartbeatAnswer(long number, double leaseMs, ReconnectStorm storm, Ends ending)
+      implements Body {}
 
   /** The heartbeat has extended nothing. */
   record HeartbeatRefused(long number, String code) implements Body {}

@@ -8,12 +8,12 @@ import lic.client.internal.json.JsonObject;
  * @param returnOverMs how long all clients need to reconnect
  * @param spreadOverMs the interval over which clients that only hold seats spread their reconnects
  */
-public record Crowd(double returnOverMs, double spreadOverMs) {
-  /** Few clients, which reconnect at once. */
-  public static final Crowd NONE = new Crowd(0, 0);
+public record ReconnectStorm(double returnOverMs, double spreadOverMs) {
+  /** Few clients, which reconnect immediately. */
+  public static final ReconnectStorm NONE = new ReconnectStorm(0, 0);
 
-  static Crowd read(JsonObject json) {
-    return new Crowd(
+  static ReconnectStorm read(JsonObject json) {
+    return new ReconnectStorm(
         ServerMessage.duration(json, "returnOverMs", 0),
         ServerMessage.duration(json, "spreadOverMs", 0));
   }

@@ -105,7 +105,7 @@ public record ServerMessage(
           new Body.HeartbeatAnswer(
               json.whole("number"),
               duration(json, "leaseMs"),
-              Crowd.read(json),
+              ReconnectStorm.read(json),
               new Body.Ends(ends(json, "ending"), false));
       case "heartbeatRefused" -> new Body.HeartbeatRefused(json.whole("number"), json.text("code"));
       case "ending", "ended" -> new Body.Ends(ends(json, "grants"), type.equals("ended"));
@@ -128,7 +128,7 @@ public record ServerMessage(
         json.object("server").text("key", ""),
         duration(settings, "repeatAfterMs"),
         duration(settings, "leaseMs"),
-        Crowd.read(settings),
+        ReconnectStorm.read(settings),
         json.flag("bookings"),
         json.flag("exits"),
         control(json),

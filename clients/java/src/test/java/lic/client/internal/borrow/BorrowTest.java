@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-class BorrowTest implements Borrowing.Lender {
+class BorrowTest implements Borrowing.Issuer {
   private static final Claim.Wanted COMPARE =
       new Claim.Wanted("compare", null, null, null, null, 1, 1);
   private static final Duration HOUR = Duration.ofHours(1);

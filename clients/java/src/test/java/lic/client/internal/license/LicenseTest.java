@@ -63,8 +63,8 @@ class LicenseTest {
             if (step.has("release")) {
               tally.remove(held.remove(step.whole("release")));
             } else {
-              JsonObject inForce = step.has("licenses") ? step : one;
-              var licensed = new Entitlements(inForce.objects("licenses"));
+              JsonObject activeFiles = step.has("licenses") ? step : one;
+              var licensed = new Entitlements(activeFiles.objects("licenses"));
               Claim claim = claimOf(step.object("claim"));
               Verdict verdict =
                   Coverage.check(licensed, claim, Dates.startMs(one.text("now")), tally);

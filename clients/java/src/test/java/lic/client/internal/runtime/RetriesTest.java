@@ -19,12 +19,12 @@ import lic.client.testing.FakeService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-class RepeatsTest {
+class RetriesTest {
   private static final double HOUR_MS = 3_600_000;
 
   private final FakeService service = new FakeService();
 
-  RepeatsTest() throws IOException {}
+  RetriesTest() throws IOException {}
 
   @AfterEach
   void stop() throws IOException {
@@ -37,7 +37,7 @@ class RepeatsTest {
   }
 
   private static String post(VendorService to) {
-    return to.post("/v1/activate", JsonObject.EMPTY, Repeats.forUser(HOUR_MS));
+    return to.post("/v1/activate", JsonObject.EMPTY, Retries.forUser(HOUR_MS));
   }
 
   /** Later requests succeed. */
@@ -53,8 +53,8 @@ class RepeatsTest {
   void doublesThePauseUpToTwoSeconds() {
     assertEquals(
         List.of(250.0, 500.0, 1000.0, 2000.0, 2000.0),
-        IntStream.range(0, 5).mapToObj(repeats -> Repeats.pauseMs(repeats, 0)).toList());
-    assertEquals(2500, Repeats.pauseMs(9999, 1));
+        IntStream.range(0, 5).mapToObj(retries -> Retries.backoffMs(retries, 0)).toList());
+    assertEquals(2500, Retries.backoffMs(9999, 1));
   }
 
   @Test
@@ -82,10 +82,10 @@ class RepeatsTest {
   @Test
   void repeatsARefusedConnectionOnlyForAJob() {
     Breakdown refused = Breakdown.of(new ConnectException(), false);
-    assertTrue(Repeats.forJob(1000).allows(refused, 1000));
-    assertFalse(Repeats.forJob(1000).allows(refused, 1001));
-    assertFalse(Repeats.forUser(1000).allows(refused, 0));
-    assertFalse(Repeats.forJob(1000).allows(Breakdown.of(new UnknownHostException(), false), 0));
+    assertTrue(Retries.forJob(1000).allows(refused, 1000));
+    assertFalse(Retries.forJob(1000).allows(refused, 1001));
+    assertFalse(Retries.forUser(1000).allows(refused, 0));
+    assertFalse(Retries.forJob(1000).allows(Breakdown.of(new UnknownHostException(), false), 0));
   }
 
   @Test

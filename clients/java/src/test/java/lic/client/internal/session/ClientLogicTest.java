@@ -219,7 +219,7 @@ class ClientLogicTest {
   }
 
   @Test
-  void returnsAtARandomTimeInACrowdAndShowsItsReceipt() {
+  void returnsAtARandomTimeInAReconnectStormAndShowsItsReceipt() {
     var delaysMs = new HashSet<Double>();
     Samples.forSeeds(
         4,

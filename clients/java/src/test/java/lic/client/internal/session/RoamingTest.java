@@ -116,7 +116,7 @@ class RoamingTest {
   }
 
   @Test
-  void blamesNoQuorumBesideTheStandByOfASilentLeader() {
+  void blamesNoQuorumBesideTheStandbyOfASilentLeader() {
     assertEquals("NO_SERVER", codeBeside("standby"));
   }
 

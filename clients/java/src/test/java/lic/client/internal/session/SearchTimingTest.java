@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the shared scenarios leave open about the delay after the loss of a server. */
 class SearchTimingTest {
-  private static final JsonObject CROWD = JsonObject.EMPTY.with("returnOverMs", 2000);
-  private static final JsonObject HUGE_CROWD = CROWD.with("spreadOverMs", 1_800_000);
+  private static final JsonObject STORM = JsonObject.EMPTY.with("returnOverMs", 2000);
+  private static final JsonObject HUGE_STORM = STORM.with("spreadOverMs", 1_800_000);
 
   private static final int CLIENTS = 8;
 
@@ -48,19 +48,19 @@ class SearchTimingTest {
 
   @Test
   void spreadsOverWhatIsAnnounced() {
-    assertSpreadOver(6000, CROWD.with("spreadOverMs", 6000));
+    assertSpreadOver(6000, STORM.with("spreadOverMs", 6000));
     assertSpreadOver(6000, JsonObject.EMPTY.with("spreadOverMs", 6000));
   }
 
   @Test
   void spreadsOverAQuarterOfTheLeaseWithItsExtension() {
-    assertSpreadOver(LEASE_MS / 4, HUGE_CROWD);
-    assertSpreadOver(LEASE_MS, HUGE_CROWD.with("leaseExtensionMs", 3 * LEASE_MS));
+    assertSpreadOver(LEASE_MS / 4, HUGE_STORM);
+    assertSpreadOver(LEASE_MS, HUGE_STORM.with("leaseExtensionMs", 3 * LEASE_MS));
   }
 
   @Test
   void forgetsTheSpreadWhenAHeartbeatsAnswerHasNone() {
-    ScriptedServer server = holder(1, HUGE_CROWD);
+    ScriptedServer server = holder(1, HUGE_STORM);
     server.extras = JsonObject.EMPTY;
     server.run(LEASE_MS / 4);
     // Only the shortest pause for an address that has just failed remains.
@@ -70,8 +70,8 @@ class SearchTimingTest {
   @Test
   void isNotPushedPastHalfOfItsLeaseByASecondLoss() {
     for (int seed = 0; seed < CLIENTS; seed++) {
-      ScriptedServer server = holder(seed, HUGE_CROWD);
-      server.settings = HUGE_CROWD;
+      ScriptedServer server = holder(seed, HUGE_STORM);
+      server.settings = HUGE_STORM;
       // The new server is not given up, although it answers no resume.
       server.repeatAfterMs = LEASE_MS;
       double halfMs = server.clocks.now().monotonicMs() + LEASE_MS / 2;

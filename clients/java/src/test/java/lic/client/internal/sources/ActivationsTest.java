@@ -127,7 +127,7 @@ class ActivationsTest extends ActivatedDesktop {
   }
 
   @Test
-  void keepsRetakingWhileTheVendorIsOutOfReach() throws Exception {
+  void keepsRetakingWhileTheVendorIsUnreachable() throws Exception {
     var seat = new Retakes(threads).checkout(sources, Desktop.COMPARE).get(0);
     goTo(35);
     service.answer = FakeService.sending("<html>");
@@ -179,7 +179,7 @@ class ActivationsTest extends ActivatedDesktop {
   }
 
   @Test
-  void triesASpentFileAgainAfterTenSeconds() {
+  void triesAnExpiredFileAgainAfterTenSeconds() {
     goTo(35);
     service.answer = FakeService.sending("<html>");
     assertDenied(

@@ -22,7 +22,7 @@ import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.license.Dates;
-import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.Retries;
 import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.servers.Access;
 import lic.client.testing.Certificates;
@@ -54,7 +54,7 @@ class HostedSeatsTest extends ActivatedDesktop {
     hostedFile = file.resolveSibling("hosted-" + ID + ".json");
     attemptFile = file.resolveSibling(attemptFile.getFileName().toString().replace("ACME-1", ID));
     Files.delete(file);
-    // A call that is to end at once would otherwise outlast the test.
+    // A call that is to end immediately would otherwise outlast the test.
     desktop.controlWaitMs = 60_000;
   }
 
@@ -174,9 +174,9 @@ class HostedSeatsTest extends ActivatedDesktop {
     JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
     Files.writeString(attemptFile, outage.toString());
     service.answer = FakeService.sending("<html>");
-    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.HURRIED);
+    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Retries.HURRIED);
     assertEquals(300_000, attempt().number("pauseMs"));
-    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.FOR_LOST_SEAT);
+    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Retries.FOR_LOST_SEAT);
     double pauseMs = attempt().number("pauseMs");
     assertTrue(pauseMs >= 8000 && pauseMs <= 10_000, "pause " + pauseMs);
   }
