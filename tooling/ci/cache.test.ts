@@ -47,7 +47,7 @@ test('an entry that has failed, was abandoned or has lost its files is made agai
   expect(textOf(await ensureEntry(entry(), writing('whole')))).toBe('whole');
 });
 
-test('of two that make an entry at once, both get the files of the first to finish', async () => {
+test('of two that make an entry simultaneously, both get the files of the first to finish', async () => {
   const slow = await ensureEntry(entry(), async (directory) => {
     await ensureEntry(entry(), writing('fast'));
     await writing('slow')(directory);

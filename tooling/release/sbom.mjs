@@ -35,7 +35,7 @@ export const noticesOf = (components) => {
   return `This software contains code of the following projects.\n\n${sections.join('\n\n')}\n`;
 };
 
-/** What the compiler links into the C libraries by itself. */
+/** What the compiler links into the C libraries automatically. */
 const compilerRuntimes = [
   { name: 'zig-compiler-rt', version: '0.15.2', license: 'MIT', container: 'the C libraries' },
   { ...windowsRuntime, container: 'the C libraries for Windows' },

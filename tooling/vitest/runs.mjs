@@ -19,7 +19,7 @@ import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
 /** Tests of the code that uses Node's private APIs. */
 const socketTests = ['packages/shared/sockets/src/node', 'packages/transport-tcp', 'packages/transport-ws'];
 
-/** The floods that depend most on Node, and all floods at once. */
+/** The floods that depend most on Node, and all floods simultaneously. */
 const longTestsOnNewestNode = [
   'labs/e2e/src/flood.long.test.ts',
   '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)',

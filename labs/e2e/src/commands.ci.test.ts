@@ -360,7 +360,7 @@ it('stops its servers when it is killed, and restarts from their disks at other 
   ).toBe(true);
 });
 
-it('stops stand-bys first on Ctrl-C, and exits with 0', async () => {
+it('stops standbys first on Ctrl-C, and exits with 0', async () => {
   // Even if a failback is due, leadership does not move any more.
   await inControl(1);
   expect(await triad.stop('SIGINT')).toBe(0);

@@ -30,7 +30,7 @@ it('every server answers HTTPS, and seats and `lic console` keep working while s
   const probesOfAll = async () => (await Promise.all([1, 2, 3].map(probes))).map(String).sort();
   await expect.poll(probesOfAll, patiently).toEqual(['200,200,200', '200,200,503', '200,200,503']);
 
-  // A stand-by forwards the admin request. The role is then valid on all servers, also for another server's page.
+  // A standby forwards the admin request. The role is then valid on all servers, also for another server's page.
   const body = { name: 'ann', role: 'operator', key: (await adminKeyOf('secret')).publicKey };
   const ownToken = String(await fileOf(second, 'admin.token')).trim();
   expect(await ask(second, '/api/v1/admin/adminAdd', { token: ownToken, body })).toMatchObject({ status: 200 });

@@ -41,7 +41,7 @@ describe.skipIf(process.platform !== 'linux')('after kill -9 and a restart (need
     expect(await grantsOf(feature)).toEqual(grants);
   }
 
-  it('lic checkout has its seat at once', async () => {
+  it('lic checkout has its seat immediately', async () => {
     await using killed = new LicProcess('checkout', 'checkout', '--json');
     await killed.line('"granted":true');
     const before = await grantsOf('checkout');

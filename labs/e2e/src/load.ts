@@ -15,7 +15,7 @@ const operationsPerSecondMax = 40;
 /** Takes and returns seats of `merge` until it is stopped or its clients close, and counts the outcomes. */
 export class Load {
   operations = 0;
-  /** The most seats that clients believed to hold at once. */
+  /** The most seats that clients believed to hold simultaneously. */
   atOnceMax = 0;
   readonly denials: string[] = [];
   readonly errors: string[] = [];

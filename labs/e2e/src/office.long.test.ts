@@ -19,7 +19,7 @@ async function officeIn(directory: TemporaryDirectory) {
   return { office, issue };
 }
 
-it('processes that issue at once lose no order, also after one was killed while it held the lock', async () => {
+it('processes that issue simultaneously lose no order, also after one was killed while it held the lock', async () => {
   await using directory = await TemporaryDirectory.make();
   const { issue } = await officeIn(directory);
   const withSigner = (command: string) => [...issue, '-k', directory.at('vendor.pub'), '--signer', command];

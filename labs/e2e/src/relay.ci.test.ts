@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 
 const leaseSeconds = 6;
 
-it('a laptop behind a firewall keeps its seat through a stand-by, a failover and back', { timeout: 180_000 }, async ({
+it('a laptop behind a firewall keeps its seat through a standby, a failover and back', { timeout: 180_000 }, async ({
   skip,
 }) => {
   const missing = missingForNetworkLab();
@@ -22,7 +22,7 @@ it('a laptop behind a firewall keeps its seat through a stand-by, a failover and
     until(`the grant ${what}`, async () => (await triad.status()).grants.find(holds));
   const isRelayed = ({ relayedBy }: { readonly relayedBy?: string | undefined }) => relayedBy !== undefined;
 
-  // Packets to the leader are dropped: the first seat comes through a stand-by, and heartbeats keep it.
+  // Packets to the leader are dropped: the first seat comes through a standby, and heartbeats keep it.
   lab.partition(['laptop'], ['primary']);
   await using checkout = triad.run('laptop', 'checkout', 'compare', '--json');
   const resumes = () => checkout.lines.filter((line) => line.includes('"event":"resumed"')).length;

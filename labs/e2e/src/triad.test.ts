@@ -10,7 +10,7 @@ import { Load, type LoadOptions } from './load.ts';
 
 const seatsEach = 5;
 const spare = 3;
-/** Longer than the hold of a session at the lease below, ms. */
+/** Longer than the reclaim timeout of a session at the lease below, ms. */
 const holdMs = 90_000;
 
 /** Half of the clients come over TCP, half over WebSocket. */

@@ -28,7 +28,7 @@ const stormShare = 1 / 6;
 const snapshotEntries = 4_000;
 /** Room for logs, snapshots and a copy of all that; and for the usage record of an hour. */
 const diskBytes = { atFirst: 256 * 1_048_576, perHour: 64 * 1_048_576 };
-/** Long enough for thousands of clients to reconnect at once. */
+/** Long enough for thousands of clients to reconnect simultaneously. */
 const recoveryMsMax = 300_000;
 
 /**

@@ -25,7 +25,7 @@ export interface BackendState {
   readonly connections: number;
 }
 
-/** What the manual adds to the first and to each further `server` line for a stand-by. */
+/** What the manual adds to the first and to each further `server` line for a standby. */
 export const standbyOptions = { first: 'on-marked-up shutdown-backup-sessions', further: 'backup' } as const;
 
 const shippedServers = '  server seats1 10.0.0.11:7443 port 7444\n  server seats2 10.0.0.12:7443 port 7444\n';

@@ -23,7 +23,7 @@ export interface HostingClusterOptions {
   readonly balancers?: number;
   /** Default: `hash`. */
   readonly balancing?: Balancing;
-  /** Whether PostgreSQL has two stand-bys under `ANY 1`. Default: none. */
+  /** Whether PostgreSQL has two standbys under `ANY 1`. Default: none. */
   readonly hasStandbys?: boolean;
   /** The catalog's page for renewals. Default: none. */
   readonly renewUrl?: string;

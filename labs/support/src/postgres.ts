@@ -24,7 +24,7 @@ export const postgresPassword = 'open-sesame';
 /** The manual's `synchronous_standby_names` for three nodes. */
 export const quorumOfStandbys = 'ANY 1 (*)';
 
-/** The manual's query for how much of the write-ahead log a stand-by has. */
+/** The manual's query for how much of the write-ahead log a standby has. */
 export const selectReceived = 'select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())';
 
 /** The user for PostgreSQL and PgBouncer, which refuse to run as root. */
@@ -105,7 +105,7 @@ export class PostgresServer {
     this.#child = undefined;
   }
 
-  /** Kills all of the server's processes at once. */
+  /** Kills all of the server's processes simultaneously. */
   async kill(): Promise<void> {
     const child = this.#child;
     this.freeze();
@@ -125,14 +125,14 @@ export class PostgresServer {
     await this.sql('select pg_reload_conf()');
   }
 
-  /** Replaces the data of this stopped server by a copy of the primary's, and starts it as a stand-by. */
+  /** Replaces the data of this stopped server by a copy of the primary's, and starts it as a standby. */
   async startAsStandbyOf(primary: PostgresServer): Promise<void> {
     await rm(this.path, { recursive: true, force: true });
     await primary.run('pg_basebackup', '-D', this.path, '--write-recovery-conf', '--checkpoint=fast', '--no-sync');
     await this.start();
   }
 
-  /** Makes a stand-by the primary, which has no stand-by of its own. */
+  /** Makes a standby the primary, which has no standby of its own. */
   async promote(): Promise<void> {
     await this.sql('select pg_promote()');
   }
@@ -208,7 +208,7 @@ export class PostgresCluster implements AsyncDisposable {
     return this.url(name);
   }
 
-  /** Adds the stand-by. If it is synchronous, the primary from then on answers a commit only when the stand-by has it. */
+  /** Adds the standby. If it is synchronous, the primary from then on answers a commit only when the standby has it. */
   async addStandby({ isSynchronous = true } = {}): Promise<PostgresServer> {
     const standby = new PostgresServer(this.primary.port + 1, this.directory.at('standby'), this.primary.programs);
     this.#servers.push(standby);
@@ -222,10 +222,10 @@ export class PostgresCluster implements AsyncDisposable {
     return standby;
   }
 
-  /** Adds two stand-bys. Whichever server is the primary from then on answers a commit when one of the others has it. */
+  /** Adds two standbys. Whichever server is the primary from then on answers a commit when one of the others has it. */
   async addQuorum(): Promise<void> {
     const { primary, directory } = this;
-    // The copies inherit both settings. The second lets a stand-by catch up after it was down.
+    // The copies inherit both settings. The second lets a standby catch up after it was down.
     await primary.configure('synchronous_standby_names', quorumOfStandbys);
     await primary.configure('wal_keep_size', '256MB');
     for (const offset of [10, 20]) {
@@ -236,14 +236,14 @@ export class PostgresCluster implements AsyncDisposable {
     await this.untilReplicated();
   }
 
-  /** Waits until all stand-bys of {@link addQuorum} that run have caught up with the primary. */
+  /** Waits until all standbys of {@link addQuorum} that run have caught up with the primary. */
   async untilReplicated(): Promise<void> {
     const expected = this.standbys.filter(({ isRunning }) => isRunning).length;
     const query = "select count(*) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'";
     await until(`${expected} stand-bys stream`, async () => Number(await this.#currentPrimary.sql(query)) === expected);
   }
 
-  /** After the primary was killed: promotes the stand-by that is furthest ahead, and lets the other follow it. */
+  /** After the primary was killed: promotes the standby that is furthest ahead, and lets the other follow it. */
   async failOver(): Promise<void> {
     const candidates = await Promise.all(
       this.standbys.map(async (server) => {

@@ -263,7 +263,7 @@ export class TriadUnderTest implements AsyncDisposable {
     process.kill(this.pidOf(rank), 'SIGCONT');
   }
 
-  /** `kill -9` of all servers at once. Waits until the servers and `lic triad` have exited. */
+  /** `kill -9` of all servers simultaneously. Waits until the servers and `lic triad` have exited. */
   async cutPower(): Promise<void> {
     await Promise.all([this.#endOf(() => {}), ...this.servers.map(({ rank }) => this.stopServer(rank, 'SIGKILL'))]);
   }

@@ -73,7 +73,7 @@ export interface Client<Feature extends string = string> extends Listenable<Clie
   health(): Health;
   /**
    * Takes seats of a feature, and holds them until the grant is checked in or ends. If too few seats are free, the call
-   * is denied at once, unless `options.wait` lets it queue.
+   * is denied immediately, unless `options.wait` lets it queue.
    *
    * @throws A `DenialError` if the servers deny the request, for example with `NO_SEATS`.
    * @throws A `ClientError`: `NO_SERVER` or `NO_QUORUM` if no server in control was found within `controlWaitMs`,

@@ -62,7 +62,7 @@ describe('a client over real frames', () => {
     expect(served.network.connectionCount()).toBe(0);
   });
 
-  test('checks out several features at once, each with its own grant', async () => {
+  test('checks out several features simultaneously, each with its own grant', async () => {
     const served = await serveTriad([
       { name: 'compare', count: 2 },
       { name: 'merge', count: 1 },
@@ -209,7 +209,7 @@ describe('a client over real frames', () => {
     expect(served.world.nowMs - beganMs).toBeLessThan(4_100);
   });
 
-  test('a listener that throws or checks in at once does not affect others', async () => {
+  test('a listener that throws or checks in immediately does not affect others', async () => {
     const served = await serving();
     const client = clientOf(served);
     const [first, second] = [
@@ -303,7 +303,7 @@ describe('the process', () => {
     expect(connections.at(-1)).toBe(true);
     await served.world.run({ forMs: 5_000 });
     expect(timers).not.toContain(false);
-    // A checkout that follows at once keeps the process alive in between.
+    // A checkout that follows immediately keeps the process alive in between.
     const next = await served.run(grant.checkin().then(() => client.checkout('compare')));
     await served.world.run({ forMs: 1 });
     expect(connections).not.toContain(false);

@@ -364,7 +364,10 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.close();
   }
 
-  /** Reads the clocks. If they show that the machine has slept, the logic is woken, so that it asks a server at once. */
+  /**
+   * Reads the clocks. If they show that the machine has slept, the logic is woken, so that it asks a server
+   * immediately.
+   */
   #checkedClocks(): Clocks {
     const clocks = this.#driver.clocks();
     if (this.#logic.hasSlept(clocks)) this.#driver.input({ kind: 'wake' });

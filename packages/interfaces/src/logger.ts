@@ -10,7 +10,7 @@ export interface Logger {
   debug(message: string, fields?: LogFields): void;
   /** Logs an event that administrators may look for later, such as a change of leader or a loaded license. */
   info(message: string, fields?: LogFields): void;
-  /** Logs that the service is degraded or soon will be, such as a lost stand-by or a clock alarm. */
+  /** Logs that the service is degraded or soon will be, such as a lost standby or a clock alarm. */
   warn(message: string, fields?: LogFields): void;
   /** Logs an unexpected failure. */
   error(message: string, fields?: LogFields): void;

@@ -209,7 +209,7 @@ export interface ListenOptions {
    */
   readonly expectsFloods?: boolean;
   /**
-   * Returns whether clients are better served by another server, as is the case on a stand-by. If so, and many clients
+   * Returns whether clients are better served by another server, as is the case on a standby. If so, and many clients
    * wait for their handshakes, a transport may delay them for a few seconds: most are served by the other server
    * meanwhile, and close their connections.
    */

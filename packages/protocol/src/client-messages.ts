@@ -24,7 +24,7 @@ const secret = nonceSchema;
 
 const processId = z.int().min(1).max(protocolLimits.processIdMax);
 
-/** A client's process, so that its seats can be freed at once after a crash. */
+/** A client's process, so that its seats can be freed immediately after a crash. */
 const clientProcessSchema = z.object({
   /** A value that all processes of one boot and namespace share, and that others can't guess. Servers never reveal it. */
   machine: nonceSchema,
@@ -41,7 +41,7 @@ export const helloSchema = z.object({
   agent: nameSchema,
   /** Hash of the license that the client has verified before. A server with the same license leaves its text out. */
   licenseHash: z.string().max(64).optional(),
-  /** Asks a stand-by to relay requests to the leader. Without it they are answered `NOT_IN_CONTROL`. */
+  /** Asks a standby to relay requests to the leader. Without it they are answered `NOT_IN_CONTROL`. */
   relay: z.boolean().optional(),
   /**
    * Set if the client measures answer times and tries servers one after the other. Other clients connect to all servers

@@ -15,7 +15,7 @@ export const errorCodes = {
   NO_QUORUM: { retryable: true },
   /** The server is starting or stopping, or the triad is forming. */
   NOT_READY: { retryable: true },
-  /** Too many requests at once. */
+  /** Too many requests in a burst. */
   BUSY: { retryable: true },
   /** The outcome is unknown: repeat the request with the same `seq` to learn it. */
   UNKNOWN: { retryable: true },

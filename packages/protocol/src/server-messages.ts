@@ -49,7 +49,7 @@ export const welcomeSchema = z.object({
   /** The hash of the server's licenses, or null if it has none. */
   licenseHash: z.string().nullable(),
   /**
-   * The texts of the licenses in force, concatenated. While the triad is forming, they come from the server's license
+   * The texts of the active licenses, concatenated. While the triad is forming, they come from the server's license
    * file. Absent if the client's hello had the same `licenseHash`.
    */
   license: z.string().max(protocolLimits.reloadBytesMax).optional(),
@@ -59,7 +59,7 @@ export const welcomeSchema = z.object({
   term: z.int(),
   /** The leader, as far as this server knows. */
   control: controlHintSchema.nullable(),
-  /** This stand-by relays requests to the leader, for clients that can't reach it. */
+  /** This standby relays requests to the leader, for clients that can't reach it. */
   relays: z.boolean().optional(),
   /** The server is drained or has an alarm: clients should prefer another. */
   avoid: z.boolean().optional(),
@@ -88,7 +88,7 @@ export const welcomeSchema = z.object({
 
 /**
  * Sent to all clients of all servers when the leader, `relays`, `avoid` or `holderFields` changes. Without `relays`,
- * sessions that were bound through this stand-by are no longer bound.
+ * sessions that were bound through this standby are no longer bound.
  */
 export const controlMessageSchema = z.object({
   t: z.literal('control'),
@@ -112,7 +112,7 @@ const leaseExtensionMs = z.number().optional();
 const receipt = z.string().max(protocolLimits.receiptCharsMax).optional();
 
 /**
- * The hash of the license in force. Servers always send it, and a client accepts the answer only if it has verified
+ * The hash of the active license. Servers always send it, and a client accepts the answer only if it has verified
  * that license.
  */
 const licenseHash = z.string().optional();

@@ -242,7 +242,7 @@ export const statusReportSchema = z.object({
   ledgerVersion: z.int().optional(),
   /** The oldest release of lic that the servers can be rolled back to. */
   oldestRelease: z.string().optional(),
-  /** The hash of the licenses in force, or null if there are none. */
+  /** The hash of the active licenses, or null if there are none. */
   licenseHash: z.string().nullable(),
   /** The `revision` of `policyShow`. Only callers with a role get it. */
   policyRevision: z.string().optional(),
@@ -407,7 +407,7 @@ export const statusReportSchema = z.object({
       session: z.string().optional(),
       inGrace: z.boolean().optional(),
       overdraft: z.boolean().optional(),
-      /** The stand-by that relays requests of its client; absent if the client is connected directly. */
+      /** The standby that relays requests of its client; absent if the client is connected directly. */
       relayedBy: z.string().optional(),
     }),
   ),

@@ -118,7 +118,7 @@ export const timelineChange = () =>
     changeId: z.string(),
   });
 
-/** The result of the verbs that change the licenses in force. */
+/** The result of the verbs that change the active licenses. */
 export const licenseChange = () =>
   z.object({
     licenseHash: z.string(),

@@ -15,8 +15,8 @@ interface Gathered {
 }
 
 /**
- * Writes the first frame of an event-loop iteration at once, so that it arrives early, and joins the frames after it
- * into one write: one system call and one TLS record instead of one each.
+ * Writes the first frame of an event-loop iteration immediately, so that it arrives early, and joins the frames after
+ * it into one write: one system call and one TLS record instead of one each.
  */
 export class Outbox {
   readonly #socket: Socket;

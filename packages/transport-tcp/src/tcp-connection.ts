@@ -269,7 +269,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
       });
   }
 
-  /** Ends the connection at once; the other side sees a reset. */
+  /** Ends the connection immediately; the other side sees a reset. */
   #fail(kind: CloseKind, message: string): void {
     this.#finish({ kind, message });
     resetSocket(this.#socket);

@@ -239,7 +239,7 @@ describe('tls', () => {
 });
 
 it.each(['tcp', 'tls'])(
-  '%s: many clients that send at once are read over several iterations, and a peer at once',
+  '%s: many clients that send simultaneously are read over several iterations, and a peer immediately',
   { tags: 'slow' },
   async (scheme) => {
     const received: string[] = [];

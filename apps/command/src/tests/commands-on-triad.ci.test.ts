@@ -418,7 +418,7 @@ it.each([
   [['add', 'ann', '--expires', 'soon'], '--expires must be a duration'],
   [['add', 'ann', '--expires', '99999d'], 'at most ten years'],
   [['add', 'ann', '--json'], '-o FILE'],
-])('refuses lic admin %j at once', async (args, why) => {
+])('refuses lic admin %j immediately', async (args, why) => {
   const { code, stdout, stderr } = await lic('admin', ...args, ...here());
   expect([code, stdout + stderr]).toEqual([2, expect.stringContaining(why)]);
 });

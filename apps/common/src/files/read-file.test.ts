@@ -60,7 +60,7 @@ it.each([
   });
 });
 
-it('refuses anything but a regular file at once', async () => {
+it('refuses anything but a regular file immediately', async () => {
   await using directory = await TemporaryDirectory.make();
   const paths = [directory.path];
   if (process.platform !== 'win32') {

@@ -17,7 +17,10 @@ import { type HostedProfile, listProfiles, presentRecordOf } from './hosted-prof
 import { sharedRequest } from './shared-request.ts';
 import { vendorAt } from './vendor-at.ts';
 
-/** How long a refresh after a refusal may take, ms. All clients ask at once after the hosting secret was replaced. */
+/**
+ * How long a refresh after a refusal may take, ms. All clients ask simultaneously after the hosting secret was
+ * replaced.
+ */
 const refreshWaitMs = 10_000;
 /** The least time between two requests to the vendor's service for all clients of one route, ms. */
 const refreshPauseMs = 10_000;

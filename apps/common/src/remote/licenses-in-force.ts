@@ -13,7 +13,7 @@ export interface LicensesOfServer {
 }
 
 /**
- * Reads the licenses in force from the servers' welcomes, which every client gets. The leader's are
+ * Reads the active licenses from the servers' welcomes, which every client gets. The leader's are
  * preferred. Throws the first server's error if none answers.
  */
 export async function askLicenses(servers: readonly KnownServer[], access: Access): Promise<LicensesOfServer> {

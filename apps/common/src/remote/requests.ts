@@ -42,7 +42,7 @@ export type StatusAnswer =
     }
   | { readonly server: KnownServer; readonly error: unknown };
 
-/** Requests the reports of all servers at once. */
+/** Requests the reports of all servers simultaneously. */
 export function askStatus(servers: readonly KnownServer[], access: Access): Promise<readonly StatusAnswer[]> {
   return Promise.all(
     servers.map(async (server): Promise<StatusAnswer> => {

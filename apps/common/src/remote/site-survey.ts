@@ -34,8 +34,8 @@ export function reachOf({ servers, vendorKeys }: SiteMember, transports: readonl
 }
 
 /**
- * Asks all triads for their public reports at once, so a triad that hangs costs its own timeout and nothing else. No
- * secret is sent.
+ * Asks all triads for their public reports simultaneously, so a triad that hangs costs its own timeout and nothing
+ * else. No secret is sent.
  *
  * @param ownReport Replaces the connections to the triad that is marked as own.
  */
@@ -72,7 +72,7 @@ async function summaryOf(member: SiteMember, transports: readonly TransportFacto
 /** A server's view of its site, or the error. */
 export type SiteAnswer = { readonly site: Site } | { readonly error: unknown };
 
-/** Asks all these servers for their views at once. They differ while a vendor is being added. */
+/** Asks all these servers for their views simultaneously. They differ while a vendor is being added. */
 export function askSite(servers: readonly KnownServer[], access: Access): Promise<readonly SiteAnswer[]> {
   const answers = servers.map(async (server): Promise<SiteAnswer> => {
     try {

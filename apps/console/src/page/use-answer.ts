@@ -96,7 +96,7 @@ export function useQuery<Path extends keyof Answers>(
   return useAnswer(JSON.stringify([path, query]), (endpoint, signal) => endpoint.get(path, query, signal), options);
 }
 
-/** The licenses in force. */
+/** The active licenses. */
 export function useLicenses(): Answer<Answers['licenses']> {
   const hash = connection.status.value?.licenseHash ?? '';
   return useAnswer(hash, (endpoint, signal) => endpoint.get('licenses', {}, signal), { isLive: false });

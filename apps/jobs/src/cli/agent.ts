@@ -44,8 +44,8 @@ const socketOf = ({ socket }: AgentStatusOptions): string =>
   agentAddress(socket ?? configuredSocketPath() ?? defaultSocketPath());
 
 /**
- * `lic agent` holds seats for jobs until SIGTERM or Ctrl-C; a second signal stops it at once. `lic agent -- CMD…` runs
- * a command with a private agent, and returns the command's exit code.
+ * `lic agent` holds seats for jobs until SIGTERM or Ctrl-C; a second signal stops it immediately. `lic agent -- CMD…`
+ * runs a command with a private agent, and returns the command's exit code.
  */
 export async function agent(command: readonly string[], options: AgentOptions): Promise<number> {
   if (command.length === 0) return serve(options);

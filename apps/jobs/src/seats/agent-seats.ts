@@ -10,8 +10,8 @@ import type { GrantFacts, HeldSeats, QueuePlace, Refusal, SeatEvent, TakeOptions
 import { SeatEvents } from './seat-events.ts';
 
 /**
- * The operating system refuses some connections if too many jobs connect at once. They are retried at this interval, up
- * to the limit.
+ * The operating system refuses some connections if too many jobs connect simultaneously. They are retried at this
+ * interval, up to the limit.
  */
 const retryEveryMs = 20;
 const retryMsMax = 5_000;

@@ -41,7 +41,7 @@ const textOf = ({ message, code }: Refusal): string => `${message} (${code})`;
  */
 export class PolicyHolds {
   readonly #parts: PolicyHoldsParts;
-  /** A whole array may be refused at once. */
+  /** A whole array may be refused simultaneously. */
   readonly #queue = new SerialQueue();
 
   constructor(parts: PolicyHoldsParts) {
@@ -162,7 +162,9 @@ export class PolicyHolds {
     );
   }
 
-  /** Lets Slurm run no more tasks at once than a `max` rule allows, so that the others are not started in vain. */
+  /**
+   * Lets Slurm run no more tasks simultaneously than a `max` rule allows, so that the others are not started in vain.
+   */
   async #throttleArray(job: SlurmJob, seats: JobRequest['seats']): Promise<void> {
     const [, array] = /^(\d+)_/.exec(job.address) ?? [];
     if (array === undefined) return;

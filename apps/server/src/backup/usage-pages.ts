@@ -20,7 +20,7 @@ const pauseMs = 100;
 export interface UsageEnd {
   /** The number of a signature record that covers all earlier records. Absent if there is no quorum. */
   readonly last?: number;
-  /** The files of the license in force. Absent if no server was reached. */
+  /** The files of the active license. Absent if no server was reached. */
   readonly licenses?: readonly string[];
 }
 

@@ -27,8 +27,8 @@ const bindFailures: Readonly<Record<string, string>> = {
 };
 
 /**
- * Binds all addresses at once, then releases them. A port that is held by the server with the identity `key` is not an
- * error.
+ * Binds all addresses simultaneously, then releases them. A port that is held by the server with the identity `key` is
+ * not an error.
  */
 export async function checkListening(addresses: readonly string[], key?: string): Promise<readonly Finding[]> {
   const findings: Finding[] = [];

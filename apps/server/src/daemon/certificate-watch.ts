@@ -14,7 +14,10 @@ interface WatchOptions {
 
 const advice = 'Replace the files specified by --tls-cert and --tls-key. Then send SIGHUP or restart the process.';
 
-/** Rereads the `--tls-cert` of a vendor's service, and warns of its expiry: at once, after each rereading, and daily. */
+/**
+ * Rereads the `--tls-cert` of a vendor's service, and warns of its expiry: immediately, after each rereading, and
+ * daily.
+ */
 export class CertificateWatch implements Disposable {
   readonly #tls: RenewableTls;
   readonly #options: WatchOptions;

@@ -20,7 +20,7 @@ export interface DecisionWatchParts {
   readonly logger: Logger;
   /** This server's public identity key. */
   readonly identity: string;
-  /** The servers of the license in force. Undefined until the ledger has a license. */
+  /** The servers of the active license. Undefined until the ledger has a license. */
   readonly serversInForce: () => readonly { readonly name: string; readonly key: string }[] | undefined;
   readonly readDecision: () => Promise<string>;
   /** The mark says which replacement the usage record has. Only the server writes it, so no pull races with it. */

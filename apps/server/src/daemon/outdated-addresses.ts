@@ -10,7 +10,7 @@ type Server = Pick<LicenseServer, 'name' | 'key' | 'address'>;
 export interface AddressFacts {
   /** The `servers` of the configuration, which override the license's addresses. */
   readonly configured: readonly ServerAddresses[];
-  /** The servers of the license in force. */
+  /** The servers of the active license. */
   readonly inForce: readonly Server[];
   /** The servers of all licenses that this machine had when it read its configuration. */
   readonly earlier: readonly Server[];

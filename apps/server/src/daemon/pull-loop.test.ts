@@ -118,7 +118,7 @@ it.each([0, hourMs, -hourMs, -30 * dayMs])(
   },
 );
 
-it('pulls at once when a suspended machine wakes', async () => {
+it('pulls immediately when a suspended machine wakes', async () => {
   const { runtime, start, pass, tries } = serverWith([permanent]);
   start();
   await pass(minuteMs);

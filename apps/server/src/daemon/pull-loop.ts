@@ -6,7 +6,7 @@ import { isNearExpiry, keepsFailing, type PullState, pullWaitMs } from './pull-s
 /** How often the switch, the license and the clocks are read. */
 const pollMs = 5_000;
 
-/** `on`: the server pulls by itself. `manual`: it only knows the way to its vendor. `none`: it does not. */
+/** `on`: the server pulls automatically. `manual`: it only knows the way to its vendor. `none`: it does not. */
 export type PullMode = 'on' | 'manual' | 'none';
 
 /** The files and the command that a {@link PullLoop} uses. */
@@ -24,7 +24,7 @@ export interface PullLoopParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly puller: Puller;
-  /** The license in force, and the license time of the last command. */
+  /** The active license, and the license time of the last command. */
   readonly inForce: () => { readonly license: Pick<License, 'features'> | null; readonly timeMs: number };
 }
 

@@ -41,7 +41,7 @@ export interface PulledLicenseParts {
   readonly loadSaved: (() => Promise<SavedOutcome>) | undefined;
 }
 
-/** A saved file that would change the licenses in force. A change of either text makes it a new one. */
+/** A saved file that would change the active licenses. A change of either text makes it a new one. */
 interface Waiting {
   readonly saved: string;
   readonly inForce: string;
@@ -59,7 +59,7 @@ interface Waiting {
  */
 export class PulledLicense {
   notices: readonly Notice[] = [];
-  /** When the server will load the file by itself, for people. Undefined if it won't. */
+  /** When the server will load the file automatically, for people. Undefined if it won't. */
   dueText: string | undefined;
   readonly #parts: PulledLicenseParts;
   #waiting: Waiting | undefined;

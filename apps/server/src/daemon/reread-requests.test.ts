@@ -5,7 +5,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { answerRereadRequests, requestReread, rereadMsMax } from './reread-requests.ts';
 
-/** Its timers fire at once, and each advances its clock by `stepMs`. */
+/** Its timers fire immediately, and each advances its clock by `stepMs`. */
 function hurried(stepMs = 0): Runtime {
   let nowMs = 0;
   const setTimer: Runtime['setTimer'] = (_, callback) => {

@@ -15,7 +15,7 @@ function reading(code: string, times: number) {
   return () => asConfigError('identity', 'key.pem', 'a key file', read());
 }
 
-/** Timers fire at once. */
+/** Timers fire immediately. */
 const runtime = {
   setTimer(_delayMs: number, callback: () => void) {
     queueMicrotask(callback);
@@ -29,7 +29,7 @@ it('retries after a temporary error', async () => {
   expect(await retryStartup(reading('EMFILE', 1), { ...parts, stopped: never })).toBe(2);
 });
 
-it('fails at once on a permanent error', async () => {
+it('fails immediately on a permanent error', async () => {
   const refused = retryStartup(reading('ENOENT', 1), { ...parts, stopped: never });
   await expect(refused).rejects.toMatchObject({ code: 'CONFIG_INVALID', message: expect.stringContaining('key.pem') });
 });

@@ -13,7 +13,7 @@ export const vendorDecisionSchema = z.discriminatedUnion('kind', [
     /** The identity key that has pulled. A machine that gets a new key keeps its data directory. */
     identity: z.string(),
     atMs: z.number(),
-    /** Whether the last file has none of the servers in force. */
+    /** Whether the last file has none of the current servers. */
     isSecondPool: z.boolean(),
     /** The servers of the last file. */
     servers: z.array(serverSchema),
@@ -25,14 +25,14 @@ export const vendorDecisionSchema = z.discriminatedUnion('kind', [
     /** This server stays, and the vendor has accepted machines in place of others. */
     kind: z.literal('accepted'),
     identity: z.string(),
-    /** The identity keys that were in force at the pull. */
+    /** The identity keys that were active at the pull. */
     inForce: z.array(z.string()),
-    /** The accepted machines that are not in force yet, the next to join first. */
+    /** The accepted machines that are not active yet, the next to join first. */
     joining: z.array(serverSchema),
   }),
 ]);
 
-/** A change of servers that the vendor has issued, and the licenses in force don't have. */
+/** A change of servers that the vendor has issued, and the active licenses don't have. */
 export type VendorDecision = z.infer<typeof vendorDecisionSchema>;
 /** The decision that has replaced this server. */
 export type Replacement = Extract<VendorDecision, { kind: 'replaced' }>;

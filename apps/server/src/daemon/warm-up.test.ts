@@ -16,7 +16,7 @@ function started(state: ServerInspection['state'], electionTimeoutMinMs = 500) {
   return { world, inspection, rehearse };
 }
 
-it('a stand-by rehearses once, some seconds after its start, and only while it stays a stand-by', async () => {
+it('a standby rehearses once, some seconds after its start, and only while it stays a standby', async () => {
   const { world, inspection, rehearse } = started('standby');
   await world.run({ forMs: 4_000 });
   expect(rehearse).not.toHaveBeenCalled();
@@ -28,7 +28,7 @@ it('a stand-by rehearses once, some seconds after its start, and only while it s
   expect(isWanted?.()).toBe(false);
 });
 
-it('a server that is still forming rehearses once it is a stand-by', async () => {
+it('a server that is still forming rehearses once it is a standby', async () => {
   const { world, inspection, rehearse } = started('forming', 3_000);
   await world.run({ forMs: 60_000 });
   expect(rehearse).not.toHaveBeenCalled();

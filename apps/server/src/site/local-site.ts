@@ -28,7 +28,7 @@ const recordSchema = z.object({
   isTakingOver: z.boolean().optional(),
   /** Records of 0.6.0 have this while a server waits to join. */
   joinSteps: z.array(z.string()).optional(),
-  /** The server pulls by itself. Absent in records up to 0.5.0. */
+  /** The server pulls automatically. Absent in records up to 0.5.0. */
   pulls: z.boolean().optional(),
 });
 

@@ -12,7 +12,7 @@ export const surveyKeptMs = 5_000;
 export type SiteView = (ownReport: () => Promise<StatusReport>) => Promise<Site>;
 
 /**
- * The view of the site from the server with the configuration `own`. A changed configuration shows at once.
+ * The view of the site from the server with the configuration `own`. A changed configuration shows immediately.
  *
  * @param paths Absolute paths of configurations.
  */

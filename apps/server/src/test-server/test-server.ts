@@ -68,7 +68,7 @@ export interface TestServer extends AsyncDisposable {
   expire(feature: string): Promise<void>;
   /** Ends all grants of a feature with `revoked`. Their holders get `reason` as `note`. */
   revoke(feature: string, reason?: string): Promise<void>;
-  /** Loads a license with these features in place of the one in force, as after a renewal. */
+  /** Loads a license with these features in place of the active one, as after a renewal. */
   reload(features: readonly TestFeature[]): Promise<void>;
   /** Stops the server without notifying its clients. Its addresses then refuse connections. */
   kill(): Promise<void>;

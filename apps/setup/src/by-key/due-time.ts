@@ -7,14 +7,14 @@ import { withPaidStart } from '@lic/vendor/internal';
 /** How long before an expiry a file is loaded at the latest. It leaves time for an election, a restart and retries. */
 const expiryMarginMs = hourMs;
 
-/** The licenses in force, and those that would be in force with a pulled file. */
+/** The active licenses, and those that would be active with a pulled file. */
 export interface LicenseChange {
   readonly before: readonly License[];
   readonly after: readonly License[];
 }
 
 /**
- * The time from which a server confirms a file's losses by itself, or `Infinity` if only an administrator can.
+ * The time from which a server confirms a file's losses automatically, or `Infinity` if only an administrator can.
  *
  * That is the time from which only days of grace would be lost. It comes too late for a product without grace days, or
  * if one feature expires while another still has seats to lose. The file is then due shortly before that expiry, because
@@ -56,7 +56,7 @@ function featureExpiryMs({ before, after }: LicenseChange, nowMs: number): numbe
   return Infinity;
 }
 
-/** The end of all licenses in force, if the file lasts longer. After a change of products, it renews no feature. */
+/** The end of all active licenses, if the file lasts longer. After a change of products, it renews no feature. */
 function serverExpiryMs({ before, after }: LicenseChange): number {
   const endMs = Math.max(...before.map(licenseEndMs));
   return after.some((license) => licenseEndMs(license) > endMs) ? endMs : Infinity;

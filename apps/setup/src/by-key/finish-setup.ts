@@ -36,7 +36,7 @@ const delayAfterMove =
 const transientCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
 export interface FinishedSetup {
-  /** False if the license of a new sale is not in force, or if users may not reach every server. */
+  /** False if the license of a new sale is not active, or if users may not reach every server. */
   readonly isComplete: boolean;
   readonly hasChanged: boolean;
   /** The addresses for the users' setting. */

@@ -9,7 +9,7 @@ import { whyNotUnattended } from '@lic/vendor/internal';
 import { dueTimeMs } from './due-time.ts';
 import type { OwnServer } from './own-server.ts';
 
-/** The vendor's file is in force, or is outdated. */
+/** The vendor's file is active, or is outdated. */
 export interface Loaded {
   readonly changed: boolean;
   readonly message: string;
@@ -18,14 +18,14 @@ export interface Loaded {
 /** The vendor's file was not loaded. */
 interface HeldBack {
   readonly reason: string;
-  /** The time from which the server confirms the file by itself. `Infinity` if it needs an administrator. */
+  /** The time from which the server confirms the file automatically. `Infinity` if it needs an administrator. */
   readonly dueMs: number;
   /** The file was due, and the servers have refused it all the same. */
   readonly isOverdue: boolean;
 }
 
 /**
- * Adds the vendor's file to the licenses in force, if neither the servers, the terms nor the vendor's key change, and
+ * Adds the vendor's file to the active licenses, if neither the servers, the terms nor the vendor's key change, and
  * if nobody loses anything or the file is due. Otherwise it saves the file, and throws `NOT_CONFIRMED`.
  *
  * @param isSaved The text comes from the saved file, which another pull may have replaced since.
@@ -75,7 +75,7 @@ export async function tryToLoad(
 
 /**
  * The time on which the servers agree, so that one wrong clock takes no seats early. If license time is about
- * to leap to it, the file must be in force before that.
+ * to leap to it, the file must be active before that.
  */
 export async function agreedTimeMs(server: Pick<OwnServer, 'ask'>): Promise<number> {
   const { licenseTime, pendingLeapMs, needsAccept } = (await server.ask({ verb: 'time' })).result;

@@ -73,7 +73,9 @@ export type NewSaleOutcome =
   | { readonly kind: 'none' | 'refused' | 'notAdmitted' }
   | { readonly kind: 'loaded'; readonly license: string };
 
-/** Loads a saved file, and prints the result. It may be repeated, and each server of a triad may run it at once. */
+/**
+ * Loads a saved file, and prints the result. It may be repeated, and each server of a triad may run it simultaneously.
+ */
 export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
   const path = newSalePath(server.path);
   if (!existsSync(path)) return { kind: 'none' };

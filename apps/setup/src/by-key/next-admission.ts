@@ -1,7 +1,7 @@
 import { type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
 import type { ServerAnswer } from '@lic/vendor';
 
-/** What a running triad has in force. */
+/** What a running triad has in effect. */
 export interface InForce {
   readonly servers: readonly LicenseServer[];
   /** The identity keys of those servers that have a vote. Default: all. */
@@ -17,8 +17,8 @@ export type Newcomer = Pick<LicenseServer, 'address' | 'key'>;
  * Why a key can't be admitted:
  *
  * - `unknownKey`: the vendor's last file does not name it.
- * - `singleServer`: a single server is in force or in that file, and no single server admits another.
- * - `newTriad`: that file has none of the servers in force, and no file leads there.
+ * - `singleServer`: a single server is in the active license or in that file, and no single server admits another.
+ * - `newTriad`: that file has none of the current servers, and no file leads there.
  * - `severalAtOnce`: that file has several new servers, and the service offers none in between.
  */
 export type AdmissionRefusal = 'unknownKey' | 'singleServer' | 'newTriad' | 'severalAtOnce';

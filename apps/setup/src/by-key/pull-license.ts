@@ -56,7 +56,7 @@ export async function pullLicense(server: OwnServer, vendor: string, record: Set
   return outcome;
 }
 
-/** A server without a quorum can't say what is in force, but it has written that into its license file. */
+/** A server without a quorum can't say what is active, but it has written that into its license file. */
 async function keysInForce(server: OwnServer): Promise<string[]> {
   const text = await server.ask({ verb: 'licenseFiles' }).then(
     ({ result }) => joinLicenses(result.files.map((file) => file.text)),

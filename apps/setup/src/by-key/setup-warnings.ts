@@ -29,7 +29,7 @@ export async function checkListApplied(
 }
 
 /**
- * Says so, and returns false, if a server takes no connections. Such a triad still forms, over the links that this
+ * Says so, and returns false, if a server accepts no connections. Such a triad still forms, over the links that this
  * server opens itself.
  *
  * @param others The first address of each other server that should be running.

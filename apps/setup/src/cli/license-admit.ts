@@ -43,7 +43,7 @@ interface Task extends AdmitOptions {
   readonly key: string;
 }
 
-/** What this machine's server has in force, and whether it can change that. */
+/** What this machine's server has in effect, and whether it can change that. */
 interface Triad extends InForce {
   readonly state: 'ready' | 'stopped' | 'forming' | 'fenced' | 'noQuorum';
 }
@@ -100,7 +100,7 @@ async function admit(task: Task): Promise<number | undefined> {
 /** Decides on the admission, and waits for a while if only time is needed. */
 function awaitTurn(task: Task): Promise<{ triad: Triad; admission: Admission }> {
   const startMs = runtime.monotonic();
-  // The vendor's answer depends on the keys in force, which another administrator may change meanwhile.
+  // The vendor's answer depends on the active keys, which another administrator may change meanwhile.
   const answers = new Map<string, ServerAnswer<'pull'>>();
   return waitFor(pollMs, async () => {
     const triad = await readTriad(task.server);
@@ -127,7 +127,7 @@ async function readTriad(server: OwnServer): Promise<Triad> {
       return [];
     },
   );
-  // A server that can't say what is in force has written that into its license file.
+  // A server that can't say what is active has written that into its license file.
   const text = files.length > 0 ? joinLicenses(files) : await readLicenses(server.config.license);
   const { servers } = parseLicense(splitLicenses(text)[0]);
   if (status === undefined) return { servers, state: 'stopped' };

@@ -1,4 +1,4 @@
-// A server that is told of a first start grants at once, although clients may hold seats (guarantee M1 Forming).
+// A server that is told of a first start grants immediately, although clients may hold seats (guarantee M1 Forming).
 
 import { fakeServiceManager } from '@lic/common/src/testing/fake-service-manager.ts';
 import { simulatedService } from '@lic/common/src/testing/simulated-service.ts';

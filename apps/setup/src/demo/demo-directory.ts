@@ -77,7 +77,7 @@ async function claim(directory: string): Promise<void> {
   for (const path of own) await rm(path, { recursive: true, force: true });
 }
 
-/** Writes new keys and the licenses in force. Returns the licenses before and after the purchase. */
+/** Writes new keys and the active licenses. Returns the licenses before and after the purchase. */
 async function signLicenses(
   options: DemoOptions,
   { users, days }: SiteSize,

@@ -105,7 +105,7 @@ export class LiveClients {
     });
   }
 
-  /** Asks for seats, and returns them at once. */
+  /** Asks for seats, and returns them immediately. */
   async #attempt(job: Job): Promise<void> {
     if (this.#isClosed) return;
     const client = this.#clientOf(job);

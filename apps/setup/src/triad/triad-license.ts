@@ -64,7 +64,7 @@ export const exists = (path: string): Promise<boolean> =>
   );
 
 /**
- * Determines the license of a triad's directory. An existing license stays in force; if another was requested, a remark
+ * Determines the license of a triad's directory. An existing license stays active; if another was requested, a remark
  * gives the command that loads it. Without an existing license, the terms are signed with new keys, or an externally
  * signed license is adopted.
  */
@@ -154,7 +154,7 @@ function areSame(one: string, other: string): boolean {
   return a?.join() === b?.join();
 }
 
-/** A remark if the requested license differs from the one in force, with the command that loads it. */
+/** A remark if the requested license differs from the active one, with the command that loads it. */
 async function compare(
   choice: LicenseChoice,
   { license: current, text }: Pick<TriadLicense, 'license' | 'text'>,

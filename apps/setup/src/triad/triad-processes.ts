@@ -13,7 +13,7 @@ export interface TriadProcess {
   readonly isRunning: boolean;
   /** Stops it, and resolves once it has ended. */
   stop(): Promise<void>;
-  /** Ends it at once, even if it hangs. */
+  /** Ends it immediately, even if it hangs. */
   kill(): void;
 }
 

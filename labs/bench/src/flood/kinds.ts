@@ -11,7 +11,7 @@ export interface FloodKind {
   readonly neverReads?: true;
   /** It dials the port for WebSocket and HTTP. */
   readonly isWs?: true;
-  /** It dials a stand-by. */
+  /** It dials a standby. */
   readonly isRelayed?: true;
   /** Messages that are sent first, each after the answer to the previous one. Default: a hello over tcp. */
   readonly greetings?: () => readonly Buffer[];

@@ -15,7 +15,7 @@ import { framed, wholeFrames } from './frames.ts';
 import { acknowledge, listen, othersAt } from './links.ts';
 import { Replication } from './replication.ts';
 
-/** A stand-by delays applying by as much as one in the triad does. */
+/** A standby delays applying by as much as one in the triad does. */
 const applyAfterMs = 20;
 
 const [path = '', ...ports] = process.argv.slice(2);

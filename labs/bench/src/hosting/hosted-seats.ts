@@ -55,7 +55,7 @@ export async function measureHosting(plan: HostingPlan, report: Report): Promise
     report.note(`hosting        ${shownNumber(customers)} customers, of whom ${shownNumber(awake)} are awake`);
     await measureRest(vendor, plan, report);
     await compareCheckouts(vendor, busy[0]!, plan, report);
-    // The goal leaves the pull out. It now fails at once, and the stored answer applies.
+    // The goal leaves the pull out. It now fails immediately, and the stored answer applies.
     await vendor.stopOffice();
     await compareFirstSeats(sleepers, busy, plan, report);
     if (seats.some(({ grant }) => !grant.holds)) throw new Error('A holder has lost its seat.');

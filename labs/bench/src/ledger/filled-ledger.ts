@@ -7,7 +7,7 @@ import { addressOf, featureNames, fullFeature, hostOf, sessionId, userOf } from 
 const at = Date.UTC(2026, 5, 1);
 const anyHash = '0'.repeat(64);
 const grantsPerSession = 5;
-/** The seats of the full feature, which are all taken at once. */
+/** The seats of the full feature, which are all taken simultaneously. */
 const seatsOfFull = 1_000_000;
 
 const borrow = { longestSeconds: 30 * 86_400, countMax: 1_000 };

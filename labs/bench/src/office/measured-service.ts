@@ -71,7 +71,7 @@ export class MeasuredService extends RunningProcess {
     await this.#postAll('refreshes', '/v1/refresh', round, requests);
   }
 
-  /** Posts all bodies at once. Each round has its own address behind a proxy, and so its own rate limit. */
+  /** Posts all bodies simultaneously. Each round has its own address behind a proxy, and so its own rate limit. */
   async #postAll(kind: Kind, path: string, round: number, bodies: readonly object[]): Promise<Answer[]> {
     const [headers, token] = [{ 'x-forwarded-for': `192.0.2.${round}`, connection: 'close' }, this.#site.shopToken];
     const [beganMs, cpuBeforeMs] = [performance.now(), cpuMs(this.pid)];

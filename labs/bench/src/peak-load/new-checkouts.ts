@@ -33,7 +33,7 @@ export class NewCheckouts {
     );
   }
 
-  /** Starts one client at once, and further ones until `end` has resolved. Returns the times of all. */
+  /** Starts one client immediately, and further ones until `end` has resolved. Returns the times of all. */
   async measureUntil(end: Promise<unknown>): Promise<number[]> {
     const ended = end.then(() => 'ended');
     const times: Promise<number>[] = [];

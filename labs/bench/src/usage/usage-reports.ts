@@ -114,7 +114,7 @@ export async function measureUsageReports(plan: UsagePlan, report: Report): Prom
   await Promise.all(clients.map((client) => client.close()));
 }
 
-/** As `usage.keepDays` would. Otherwise the stand-bys would sum up their copies, on the same CPUs. */
+/** As `usage.keepDays` would. Otherwise the standbys would sum up their copies, on the same CPUs. */
 async function dropHistoryOfStandBys(triad: TriadUnderTest): Promise<void> {
   for (const name of serverNames.slice(1)) {
     const directory = join(triad.dataOf(name), 'usage');

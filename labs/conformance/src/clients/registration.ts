@@ -27,7 +27,8 @@ export function registeredClients(): readonly ClientUnderTest[] {
 /**
  * The client that the file at this absolute path describes. Throws `INVALID_ARGUMENT`.
  *
- * @param sources The client's directories in this repository. With them, test files that run at once share one build.
+ * @param sources The client's directories in this repository. With them, test files that run simultaneously share one
+ *   build.
  */
 export function readRegistration(path: string, sources?: readonly string[]): ClientUnderTest {
   const registration = parse(path);

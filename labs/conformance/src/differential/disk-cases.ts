@@ -48,7 +48,7 @@ async function openTrial(desk: Desk, process: number) {
   return desk.open({ servers: [path] }, process);
 }
 
-/** Three programs start at once on a disk that takes 7 s for each sync. */
+/** Three programs start simultaneously on a disk that takes 7 s for each sync. */
 export const slowDisk = (vendor: string): Case => ({
   vendor,
   logins: [ann, ann, ann],

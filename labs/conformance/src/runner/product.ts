@@ -58,7 +58,7 @@ export class Seat {
     return holds === true;
   }
 
-  /** Waits until `holds` has this value. Throws at once if a seat that should be held has ended. */
+  /** Waits until `holds` has this value. Throws immediately if a seat that should be held has ended. */
   async untilHolds(expected: boolean): Promise<void> {
     const endMs = performance.now() + this.#channel.trace.timeoutMs;
     while ((await this.holds()) !== expected) {

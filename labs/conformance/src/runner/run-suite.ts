@@ -30,7 +30,7 @@ export interface SuiteOptions {
   readonly scenarios: readonly Scenario[];
   /** The path of the `lic` that runs the servers of triads. Default: that of the working tree. */
   readonly triadLic?: string;
-  /** How many scenarios run at once, of those that bring their own servers. */
+  /** How many scenarios run simultaneously, of those that bring their own servers. */
   readonly fakesAtOnce?: number;
   /** The limit of each wait. */
   readonly timeoutMs?: number;
@@ -43,7 +43,7 @@ type RealScenario = TriadScenario | HostedScenario;
 
 /** Enough for a busy machine. */
 export const timeoutMsDefault = 60_000;
-/** How many scenarios against fake servers, or against the shared triad, run at once. */
+/** How many scenarios against fake servers, or against the shared triad, run simultaneously. */
 const concurrency = 5;
 const evidenceLines = 14;
 

@@ -22,8 +22,8 @@ const probeEveryMs = 250;
 const longLease = { count: 1, leaseSeconds: 300 };
 
 /**
- * Waits until the leader has noticed that the feature's holder has lost its connection. Only a denial shows that at once,
- * so this asks with a client of its own, and leaves the scenario's product its first try.
+ * Waits until the leader has noticed that the feature's holder has lost its connection. Only a denial shows that
+ * immediately, so this asks with a client of its own, and leaves the scenario's product its first try.
  */
 async function untilHolderIsMissed(player: Player, target: Target, feature: string): Promise<void> {
   const probe = await player.open(target);

@@ -121,7 +121,7 @@ export const failoverScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'a stand-by relays for a client that cannot reach the server in control',
+    name: 'a standby relays for a client that cannot reach the server in control',
     triad: 'shared',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -139,7 +139,7 @@ export const failoverScenarios: readonly Scenario[] = [
     },
   },
   {
-    name: 'the address of one stand-by is enough to find the server in control',
+    name: 'the address of one standby is enough to find the server in control',
     async play(player) {
       const leader = await player.fake({ features, id: 'ACME-2' });
       const control = { rank: 1, name: 'primary', key: leader.key, addresses: ['wss://127.0.0.1:1', leader.address] };

@@ -86,7 +86,7 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
   #accept(plain: Socket, tls: TlsTerminator): void {
     const socket = tls.accept(plain);
     const name = `server ${plain.localPort}`;
-    // A write during a handshake that the client gives up would keep the socket open for good.
+    // A write during a handshake that the client gives up would keep the socket open forever.
     socket.once('data', () => this.sockets.add(socket));
     socket.on('close', () => {
       this.sockets.delete(socket);

@@ -12,8 +12,8 @@ import { type Administrator, featuresOf, type NamedTerms, Servers, type Target }
 import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts';
 
 /**
- * `shared`: scenarios run at once and leave the servers alone. Clients learn no address from these servers, so a gate
- * can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses.
+ * `shared`: scenarios run simultaneously and leave the servers alone. Clients learn no address from these servers, so a
+ * gate can't be bypassed. `exclusive`: one scenario at a time, which may kill servers and load licenses.
  */
 export type TriadKind = 'shared' | 'exclusive';
 
@@ -130,7 +130,7 @@ export class Triad extends Servers implements AsyncDisposable {
     return signLicense({ terms, id, issuedAt, privateKeyPem: changes.key?.privateKeyPem ?? firstKey });
   }
 
-  /** Loads licenses in place of those in force. */
+  /** Loads licenses in place of those in effect. */
   async load(...licenses: readonly string[]): Promise<void> {
     this.#hasOtherLicense = true;
     await this.admin({ verb: 'reload', license: joinLicenses(licenses) });

@@ -60,7 +60,7 @@ describe('a license', () => {
     await follow(terminal, 'LICENSE_SUPERSEDED', { 'lic license add FILE': await loading(cluster, successor) });
   });
 
-  it("that was copied over a server's file is added to the one in force, and the file gets both", async () => {
+  it("that was copied over a server's file is added to the active one, and the file gets both", async () => {
     const cluster = await Cluster.start();
     await using terminal = await ClusterTerminal.ofAdministrator(cluster);
     const server = cluster.server(3);

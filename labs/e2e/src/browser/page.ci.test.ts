@@ -97,14 +97,14 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     await page.close();
   });
 
-  it('fails at once on a plain http page, where it cannot verify servers', async () => {
+  it('fails immediately on a plain http page, where it cannot verify servers', async () => {
     const page = await browser.newPage();
     await page.goto(served.url.replace('127.0.0.1', 'product.test'));
     expect(await failureIn(page)).toContain('expected Web Crypto, which is only available on HTTPS pages');
     await page.close();
   });
 
-  it('fails at once on an https page, where it may not dial ws: addresses', async () => {
+  it('fails immediately on an https page, where it may not dial ws: addresses', async () => {
     const page = await browser.newPage();
     // The page never leaves the browser, so it needs no certificate.
     await page.route('https://product.test/**', async (route) => {

@@ -142,7 +142,7 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
 
     await site.cluster.vendor.cancel('west');
     await tab.button('Sign out').click();
-    // The first use of a new secret makes the process pull at once.
+    // The first use of a new secret makes the process pull immediately.
     await site.enterSecret(tab, await site.cluster.vendor.replaceAdminSecret('west'));
     await tab.shows('You can still read and export the usage reports.');
     expect(await tab.page.getByRole('link', { name: 'Renew' }).first().getAttribute('href')).toBe(renewUrl);

@@ -92,7 +92,7 @@ export class Site implements AsyncDisposable {
     return (await this.#firstLicense()).features;
   }
 
-  /** The text of the policy in force. The demo's ends with the rules of a feature, so that tests can append others. */
+  /** The text of the active policy. The demo's ends with the rules of a feature, so that tests can append others. */
   async policy(): Promise<string> {
     return String((await this.admin({ verb: 'policyShow' }))['text']);
   }

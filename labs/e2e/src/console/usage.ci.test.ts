@@ -255,7 +255,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
   });
 
   it('shows the progress of an estimate until it is done', async () => {
-    // A fake answer, since the servers finish an estimate of this site at once.
+    // A fake answer, since the servers finish an estimate of this site immediately.
     await tab.page.route(/usage\/estimate/, (request) => request.fulfill({ json: { progress: 0.4 } }));
     await tab.page.goto(`${site.urlOf(1)}#/usage?feature=compare`);
     const bar = tab.page.getByRole('progressbar', { name: 'Progress of the estimate' });

@@ -56,7 +56,7 @@ it('a dripping answer has 30 s in all', async () => {
   expect(await refreshed).toContain('no response within 30 s');
 });
 
-it('a signal and closing each end the wait for a refresh at once', async () => {
+it('a signal and closing each end the wait for a refresh immediately', async () => {
   const { client, runtime, hang, home, key } = await activated();
   runtime.stepWall(25 * dayMs);
   const abort = new AbortController();

@@ -49,7 +49,7 @@ export class BusyCluster implements AsyncDisposable {
     );
   }
 
-  /** Kills the primary, and promotes a stand-by once every process has noticed. Users send requests meanwhile. */
+  /** Kills the primary, and promotes a standby once every process has noticed. Users send requests meanwhile. */
   async losePrimary(): Promise<void> {
     const { postgres, processes } = this.cluster;
     const failOver = async (): Promise<void> => {

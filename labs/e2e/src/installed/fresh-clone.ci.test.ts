@@ -79,7 +79,7 @@ describe('the README', { timeout: buildMsMax }, () => {
     expect(await run(runProduct)).toBe('at work under a seat\n');
     await triad.line('://127.0.0.1:7412');
 
-    // A stand-by that wins the first election soon hands control to the primary.
+    // A standby that wins the first election soon hands control to the primary.
     await until('the primary is in control', async () => /primary +in-control/.test(await run(status)));
     const holder = terminal(checkout);
     const grantRow = /^\S+ +compare +1 /m;

@@ -91,7 +91,7 @@ export class BusyVendor {
     await race([5, 6]);
   }
 
-  /** Two single servers register with one key at once. */
+  /** Two single servers register with one key simultaneously. */
   async #sellToServers(customer: string): Promise<void> {
     const key = await this.#sell(customer, {});
     const register = async (n: number): Promise<string[]> => {

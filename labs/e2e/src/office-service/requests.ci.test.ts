@@ -28,7 +28,7 @@ async function outcomeOf(path: string, request?: HttpRequest): Promise<string> {
   return `${status} ${body.error?.code ?? 'OK'}`;
 }
 
-it('activates 100 machines at once from one address beside a clerk, and writes nothing for refreshes', {
+it('activates 100 machines simultaneously from one address beside a clerk, and writes nothing for refreshes', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {

@@ -172,7 +172,7 @@ describe.skipIf(missing !== undefined)(title, { timeout: buildMsMax }, () => {
     await untilInSync();
   });
 
-  it('does not open at once when all volumes are lost after a rollback to the installation', async () => {
+  it('does not open immediately when all volumes are lost after a rollback to the installation', async () => {
     await cluster.sh('helm rollback lic 1 && kubectl rollout status statefulset/lic --timeout 10m');
     await loseVolumes(ranks);
     await eventually('a denial', () =>

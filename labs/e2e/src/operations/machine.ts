@@ -57,7 +57,7 @@ const overlaysOn = (root: string): string[] => [
   `rm -rf ${root}/etc/systemd/system/* ${root}/etc/rc?.d ${root}/etc/rc.local ${root}/etc/fstab`,
 ];
 
-/** Nobody logs in, and nothing may run apt or trim a disk by itself. */
+/** Nobody logs in, and nothing may run apt or trim a disk automatically. */
 const masksOn = (root: string): string =>
   `rm -rf ${root}/etc/systemd/system/timers.target.wants
   systemctl --quiet --root=${root} mask getty.target systemd-logind.service e2scrub_reap.service`;

@@ -31,7 +31,7 @@ async function checkOut(address: string, proxy: Tunnel | undefined, user = 'ann'
   return (await client.checkout('compare')).feature;
 }
 
-/** nginx stands before a stand-by, so its clients are relayed. */
+/** nginx stands before a standby, so its clients are relayed. */
 async function startNginx() {
   const standBy = triad.port((await triad.inSync()).inControl === 1 ? 2 : 1);
   const ports = await freePorts();

@@ -26,7 +26,7 @@ beforeAll(async () => {
 });
 afterAll(() => real.stop());
 
-/** Listens on loopback until the end of the test, and counts connections. By default it closes them at once. */
+/** Listens on loopback until the end of the test, and counts connections. By default it closes them immediately. */
 async function mock(scheme: string, server: Server = createServer((socket) => socket.destroy())) {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
@@ -36,7 +36,7 @@ async function mock(scheme: string, server: Server = createServer((socket) => so
   return seen;
 }
 
-/** A stand-by whose welcome names a leader at these addresses. Returns its own address. */
+/** A standby whose welcome names a leader at these addresses. Returns its own address. */
 async function standbyNaming(make: typeof tls, scheme: string, addresses: readonly string[]): Promise<string> {
   await using direct = await connectTo(real.servers[0]!, { transports: [tcp()], vendorKey: real.vendorKey });
   const { signature: _, ...welcome } = direct.welcome;

@@ -36,7 +36,7 @@ function start(product: Product, resolver: Resolver, servers?: string[]): Runnin
   return new RunningProduct({ product, argv: lab.inside(resolver, command, servers), env: process.env }, 'cad');
 }
 
-/** Runs a check for all clients at once, and reports each language's failure. */
+/** Runs a check for all clients simultaneously, and reports each language's failure. */
 async function forEachClient(check: (product: Product) => Promise<void>): Promise<void> {
   const failures = clients.map((product) =>
     check(product).then(

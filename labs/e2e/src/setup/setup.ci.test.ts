@@ -163,7 +163,7 @@ it('lets a server from a file pull, and leaves a loss to the administrator', { t
   expect(await status()).toMatchObject({ pools: [{ count: 20 }] });
 });
 
-it('lets a running server pull a renewal by itself once a repeated set-up has turned that on', {
+it('lets a running server pull a renewal automatically once a repeated set-up has turned that on', {
   tags: 'long',
 }, async () => {
   const key = JSON.parse(await vendor.run('sell', 'example', '--product', 'studio=25', '--for', '2d')).key;

@@ -74,7 +74,9 @@ async function subscribeOn(day: number, list: readonly number[]): Promise<string
   return list.map((n) => [...line(key, n, list), '--answer', site.at('answer.json')]);
 }
 
-it('loads a saved downgrade by itself in the grace period, while the vendor is down', { tags: 'long' }, async () => {
+it('loads a saved downgrade automatically in the grace period, while the vendor is down', {
+  tags: 'long',
+}, async () => {
   const [setup = []] = await subscribeOn(-32, [1]);
   await issueOn(-20, period(5, -20, -3));
   const paid = await issueOn(-3, period(5, -2, 27));

@@ -13,7 +13,7 @@ const timeout = 120_000;
 const delaying = (by: string): string[] =>
   `-f -e trace=fdatasync -e inject=fdatasync:delay_enter=${by} -o /dev/null`.split(' ');
 
-it('a stand-by with slow syncs is not in sync and not ready, until its disk is fast', { timeout }, async ({ skip }) => {
+it('a standby with slow syncs is not in sync and not ready, until its disk is fast', { timeout }, async ({ skip }) => {
   skip(spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0, 'needs strace');
   const features = [{ name: 'compare', version: '1.0', count: 5 }];
   // A disk counts as slow after an election timeout.

@@ -3,7 +3,7 @@
  * that limit.
  */
 export interface Workload {
-  /** Operations that a client has in flight at once. */
+  /** Operations that a client has in flight simultaneously. */
   readonly atOnce: number;
   /** The pause before each operation, ms. */
   readonly thinkMsMax: number;

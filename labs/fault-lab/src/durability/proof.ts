@@ -16,7 +16,7 @@ export interface Proof {
 const quorum = 2;
 
 /**
- * Compares what servers sent on their sockets with what their disks held by then: a stand-by acknowledges an entry only
+ * Compares what servers sent on their sockets with what their disks held by then: a standby acknowledges an entry only
  * once its own disk has it, and a client gets a grant only once two disks have it.
  */
 export function proveDurability(servers: ReadonlyMap<string, readonly SystemCall[]>): Proof {

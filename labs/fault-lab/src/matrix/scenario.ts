@@ -40,7 +40,8 @@ export interface Outcome {
 }
 
 /**
- * Kills the leader, and then all servers at once, while clients hold seats and work. Throws if a guarantee is broken.
+ * Kills the leader, and then all servers simultaneously, while clients hold seats and work. Throws if a guarantee is
+ * broken.
  */
 export function play({ engine, scheme }: Cell): Promise<Outcome> {
   return inLab({ ...parts, engine, scheme }, async (lab) => {

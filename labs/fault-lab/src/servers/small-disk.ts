@@ -81,7 +81,7 @@ function mount(...args: readonly string[]): void {
 }
 
 function unmount(directory: string): void {
-  // Unmounts at once if the disk is unused, else when its last user is gone.
+  // Unmounts immediately if the disk is unused, else when its last user is gone.
   spawnSync('umount', ['--lazy', directory]);
   rmSync(directory, { recursive: true, force: true });
 }

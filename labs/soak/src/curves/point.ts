@@ -19,7 +19,7 @@ export interface Point {
   readonly p99Ms: number;
   /** The leader's CPU time for each command, in microseconds. A busy machine affects it little. */
   readonly controlUs: number;
-  /** The same for one stand-by. */
+  /** The same for one standby. */
   readonly standbyUs: number;
   /** Resident memory of the leader. */
   readonly residentBytes: number;

@@ -88,7 +88,7 @@ export class BorrowReturns {
         () => false,
       );
     if (await record()) return true;
-    // The id may be lost with the file, so don't begin while the lender is out of reach.
+    // The id may be lost with the file, so don't begin while the lender is unreachable.
     await this.#parts.send({ t: 'status' }, server).catch((error: unknown) => {
       if (!isLicError(error, 'REFUSED')) throw error;
     });

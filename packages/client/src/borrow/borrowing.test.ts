@@ -383,7 +383,7 @@ describe('a borrow file', () => {
     expect(fileBorrowStore(join(directory, 'deep', '..', 'compare.borrow'))).toBe(fileBorrowStore(path));
   });
 
-  test('stays intact when several processes write it at once', { tags: 'slow' }, async () => {
+  test('stays intact when several processes write it simultaneously', { tags: 'slow' }, async () => {
     const path = join(directory, 'shared', 'compare.borrow');
     const url = JSON.stringify(new URL('../node.ts', import.meta.url).href);
     const texts = ['long '.repeat(5_000), 'short '.repeat(1_000)];

@@ -79,7 +79,7 @@ describe('a wrong clock while borrowing', () => {
 });
 
 describe('a wrong clock afterwards', () => {
-  test('ends a borrow for good only up to 30 days past its end', async () => {
+  test('ends a borrow permanently only up to 30 days past its end', async () => {
     const { setAhead, borrow, open } = await laptop();
     await borrow(dayMs);
     const running = await open();

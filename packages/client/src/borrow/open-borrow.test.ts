@@ -86,7 +86,7 @@ describe('a borrow without any server', () => {
     await expect(open()).rejects.toMatchObject({ code: 'BORROW_OVER' });
   });
 
-  test('ends at once if the clock is set past its expiry', async () => {
+  test('ends immediately if the clock is set past its expiry', async () => {
     const { runtime, open } = await borrowed();
     const borrow = await open();
     runtime.stepWall(hourMs);

@@ -99,7 +99,7 @@ describe('a blocked thread', () => {
   });
 
   test.each(['returns', 'awaits', 'closes'])(
-    'that outlasts the hold gives `lost` to an operation that then %s',
+    'that outlasts the reclaim timeout gives `lost` to an operation that then %s',
     async (next) => {
       const { client, runtime, run, warn } = await busyProduct(1);
       const states: string[] = [];

@@ -54,7 +54,7 @@ test('gives up a server that does not answer', async () => {
   await expect(served.run(connect(served, 2))).rejects.toMatchObject({ code: expect.stringMatching(/TIMEOUT$/) });
 });
 
-test('refuses an invalid vendor key at once', async () => {
+test('refuses an invalid vendor key immediately', async () => {
   const served = await serving();
   const transports = [served.network.transport('tool')];
   await expect(connectTo(served.addresses[0] as string, { transports, vendorKey: 'vendor.pub' })).rejects.toMatchObject(

@@ -114,7 +114,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
         protocol: { min: protocolVersions.max, max: protocolVersions.max },
         nonce,
         agent,
-        // Stand-bys are only asked if the leader can't be reached.
+        // Standbys are only asked if the leader can't be reached.
         relay: true,
         patient: true,
         receipt: parts.receipt,

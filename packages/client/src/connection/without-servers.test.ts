@@ -52,7 +52,7 @@ describe('a checkout with orBorrowed', () => {
     await expect(checkout()).rejects.toMatchObject({ code: 'NO_SEATS' });
   });
 
-  test('takes the borrowed seats at once without servers, and no more than those', { tags: 'slow' }, async () => {
+  test('takes the borrowed seats immediately without servers, and no more than those', { tags: 'slow' }, async () => {
     const { checkout, killAll, world, untilMs, client, run } = await traveller();
     killAll();
     const grant = await checkout();

@@ -122,7 +122,7 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
    */
   active(): void;
   /**
-   * Gives the seats back. The grant stops holding them at once, and the promise resolves when the servers have
+   * Gives the seats back. The grant stops holding them immediately, and the promise resolves when the servers have
    * committed the checkin. Further calls wait for the same checkin. `options.signal` ends only the wait: the seats are
    * given back even if it has aborted already.
    *

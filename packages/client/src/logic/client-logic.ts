@@ -212,7 +212,7 @@ export class ClientLogic {
     return mayEndGrants && this.#session.holdings.nextCheckMs(nowMs) <= nowMs;
   }
 
-  /** Whether the machine has slept since the last step. The logic then needs a `wake` at once. */
+  /** Whether the machine has slept since the last step. The logic then needs a `wake` immediately. */
   hasSlept(clocks: Clocks): boolean {
     return !this.#isClosed && this.#session.holdings.hasUnseenSkew(clocks);
   }
@@ -315,7 +315,7 @@ export class ClientLogic {
     if (this.#sessionless.size > 0 && this.#watch.state.kind === 'available') this.#sessionless.connected();
   }
 
-  /** Asks a server at once whether the seats are still held. The machine may be on another network by now. */
+  /** Asks a server immediately whether the seats are still held. The machine may be on another network by now. */
   #afterSleep(nowMs: number): void {
     const { heartbeats, holdings, bound, binding } = this.#session;
     heartbeats.force();

@@ -38,7 +38,7 @@ export class Heartbeats {
     return this.#outstanding.first ?? Infinity;
   }
 
-  /** Makes the next heartbeat due at once. */
+  /** Makes the next heartbeat due immediately. */
   force(): void {
     this.#isForced = true;
   }

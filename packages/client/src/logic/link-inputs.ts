@@ -74,7 +74,7 @@ export class LinkInputs {
   #up({ link: id, welcome, licenses = [] }: Extract<Input, { kind: 'linkUp' }>): void {
     const { context, emit, onSettings } = this.#parts;
     onSettings(welcome.settings);
-    // A stand-by announces nothing, which must not erase what the leader has said.
+    // A standby announces nothing, which must not erase what the leader has said.
     const { returnOverMs, spreadOverMs } = welcome.settings;
     if ((returnOverMs ?? spreadOverMs) !== undefined) context.reconnectDelay.announce(welcome.settings);
     const link = context.links.up(id, welcome, licenses, context.clocks);

@@ -16,7 +16,7 @@ import type { ServerLinks } from './servers/server-links.ts';
 export interface BoundLink {
   readonly link: LinkId;
   readonly term: number;
-  /** Whether the server is a stand-by that relays. */
+  /** Whether the server is a standby that relays. */
   readonly isRelay: boolean;
 }
 

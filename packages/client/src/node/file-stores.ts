@@ -35,8 +35,8 @@ export function fileBorrowStore(path: string): BorrowStore {
 /**
  * Returns a store for `openLicense` in a file, which several processes may share.
  *
- * The seats of a process that has exited are free at once. To share the store among all users of a machine, put it in a
- * directory that everyone may write, without the sticky bit.
+ * The seats of a process that has exited are free immediately. To share the store among all users of a machine, put it
+ * in a directory that everyone may write, without the sticky bit.
  *
  * @throws `INVALID_ARGUMENT` if `path` is empty or not a string.
  */

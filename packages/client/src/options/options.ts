@@ -113,8 +113,8 @@ export type ClientOptions = TrustOptions & {
   readonly booking?: string | false;
   /**
    * Whether the client checks a seat out again after the servers have reclaimed it, as after a laptop's sleep. The
-   * grant then emits `lost` and `resumed` instead of `ended`. The client tries at once, and 10 s after each failure.
-   * Default: false.
+   * grant then emits `lost` and `resumed` instead of `ended`. The client tries immediately, and 10 s after each
+   * failure. Default: false.
    */
   readonly retake?: boolean;
   /**
@@ -194,7 +194,7 @@ export interface CheckoutOptions extends SeatOptions, HolderOptions {
   /**
    * How long to wait in the queue if too few seats are free, in milliseconds, up to one day. The call is then denied
    * with `WAIT_OVER`. The wait also covers servers that have not opened for checkouts yet. Default: 0, so the call is
-   * denied at once.
+   * denied immediately.
    */
   readonly wait?: number;
   /**

@@ -73,7 +73,7 @@ export const silentHoldersMax = 64;
 
 type Holders = Readonly<Record<string, Holder>>;
 
-/** The hold for clients in other languages, which always have the default lease, ms. */
+/** The reclaim timeout for clients in other languages, which always have the default lease, ms. */
 const holdMs = 73_000;
 
 /** Caps each `seenMs` at `markMs`. A later time comes from a clock jump that has since been undone. */

@@ -14,7 +14,7 @@ export interface Machine {
   identity(): Identity;
   /** Returns an id by which other processes that share the store recognize this process. */
   processId(): string;
-  /** Tests whether the process with this id has certainly ended. If so, its seats are free at once. */
+  /** Tests whether the process with this id has certainly ended. If so, its seats are free immediately. */
   hasEnded(processId: string): boolean;
 }
 

@@ -75,7 +75,7 @@ export class LocalGrants {
     throw licenseClosed();
   }
 
-  /** Continues with another verified edition of the license, under which the held seats are renewed at once. */
+  /** Continues with another verified edition of the license, under which the held seats are renewed immediately. */
   replace(license: License, source: SeatSource): void {
     this.source = source;
     this.#stored.replace(license);

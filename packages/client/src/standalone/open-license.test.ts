@@ -370,7 +370,7 @@ describe('processes that share a store', () => {
     expect(grant.ended).toEqual({ code: 'reclaimed' });
   });
 
-  test("take a sleeper's seat for good, although it keeps another with a longer lease", async () => {
+  test("take a sleeper's seat permanently, although it keeps another with a longer lease", async () => {
     const { start, pass } = await machineWith({}, { name: 'merge', leaseSeconds: 3_600 });
     const sleeper = await start();
     const grants = [await sleeper.checkout('compare'), await sleeper.checkout('merge')];

@@ -40,7 +40,7 @@ export interface FakeServer {
 export interface FakeTriadOptions {
   readonly nowMs: () => number;
   schedule(delayMs: number, run: () => void): Timer;
-  /** The license in force. Only clients check its signature. */
+  /** The active license. Only clients check its signature. */
   readonly license: string;
   readonly licenseHash: string;
   readonly servers: readonly { readonly name: string; readonly key: string; readonly address: string }[];
@@ -130,7 +130,7 @@ export class FakeTriad {
     this.#announceLeader();
   }
 
-  /** Sets whether stand-bys relay to the leader. */
+  /** Sets whether standbys relay to the leader. */
   set relays(on: boolean) {
     this.#isRelaying = on;
     this.#announceLeader();
@@ -267,7 +267,7 @@ export class FakeTriad {
     return Date.UTC(2026, 5, 1) + Math.floor(this.#options.nowMs());
   }
 
-  /** Commits at once, and notifies the affected clients. */
+  /** Commits immediately, and notifies the affected clients. */
   apply(command: Unstamped): LedgerReply {
     const at = this.licenseTimeMs;
     const { reply, events } = this.ledger.apply(++this.#index, encodeCommand({ ...command, at }));

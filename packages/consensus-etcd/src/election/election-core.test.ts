@@ -44,7 +44,7 @@ const holder = (id: string, term: number, confirmed = term, life = '1') => ({ id
 const lost = (peer: string): ElectionInput => ({ kind: 'link', peer, up: false });
 
 describe('leadership on etcd', () => {
-  it('is taken at once by the primary; the others wait to give it time to start', () => {
+  it('is taken immediately by the primary; the others wait to give it time to start', () => {
     expect(new Subject('a', 0).upcoming()).toEqual({ step: { kind: 'campaign', over: 0 }, afterMs: 0 });
     expect(new Subject('b', 1).upcoming().afterMs).toBe(500);
     expect(new Subject('c', 2).upcoming().afterMs).toBe(1_000);

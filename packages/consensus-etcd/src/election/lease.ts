@@ -50,7 +50,7 @@ export class Lease {
     void this.#run();
   }
 
-  /** Revokes the lease, so that leadership ends at once. Waits at most `forMs` for that. Never throws. */
+  /** Revokes the lease, so that leadership ends immediately. Waits at most `forMs` for that. Never throws. */
   async stop(forMs: number): Promise<void> {
     const id = this.#id;
     this.#end();

@@ -15,7 +15,7 @@ describeEtcd('servers on one etcd cluster', () => {
   const servers = (namespace: string, limits = {}) =>
     new TestServers({ endpoints: cluster.endpoints, namespace, limits }, patientTiming);
 
-  it('replace a stopped leader at once, long before its lease ends', async () => {
+  it('replace a stopped leader immediately, long before its lease ends', async () => {
     await using triad = await servers('goes', { leaseSeconds: 60 }).start('a', 'b', 'c');
     await triad.propose('one');
     const first = await triad.decided();

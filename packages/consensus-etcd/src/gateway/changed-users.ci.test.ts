@@ -27,7 +27,7 @@ describeEtcd('etcd whose users change while servers run', () => {
   /** Servers with a password on a cluster that does not ask for one yet. */
   const start = async (tokens: string) => {
     const jwt = `jwt,pub-key=${file('public.pem')},priv-key=${file('private.pem')},sign-method=RS256`;
-    // Persists each write at once, so that a killed member does not replay it and forgets its simple tokens.
+    // Persists each write immediately, so that a killed member does not replay it and forgets its simple tokens.
     const args = ['--auth-token', tokens === 'jwt' ? jwt : tokens, '--backend-batch-limit', '1'];
     const cluster = await startLocalCluster({ runtime, members: 1, args });
     const { endpoints } = cluster;

@@ -4,7 +4,7 @@ import { startLocalCluster } from './local-cluster.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
-it('fails at once if etcd is missing, and says how to install it', async () => {
+it('fails immediately if etcd is missing, and says how to install it', async () => {
   vi.stubEnv('PATH', '/nowhere');
 
   await expect(startLocalCluster({ runtime })).rejects.toMatchObject({

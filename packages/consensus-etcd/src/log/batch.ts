@@ -53,7 +53,7 @@ export function decodeBatch(first: number, bytes: Buffer): readonly LogEntry[] {
   return entries;
 }
 
-/** Encodes the members that a `config` entry puts in force. */
+/** Encodes the members that a `config` entry puts into effect. */
 export function encodeMembers(members: readonly ConfiguredMember[]): Buffer {
   return Buffer.from(JSON.stringify(members.map(({ id, incarnation, voter }) => ({ id, incarnation, voter }))));
 }

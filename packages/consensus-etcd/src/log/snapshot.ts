@@ -14,7 +14,7 @@ export interface SnapshotRecord {
   readonly index: number;
   /** The first entry of that batch. The batch stays in the log, so that the next one has a predecessor. */
   readonly batch: number;
-  /** The members in force at `index`. */
+  /** The members in effect at `index`. */
   readonly members: readonly ConfiguredMember[];
   /** The key prefix of its chunks. */
   readonly name: string;

@@ -284,7 +284,7 @@ describe('a pre-candidate', () => {
 });
 
 describe('a follower whose link to the leader closed', () => {
-  it('requests pre-votes at once, then every 20 ms while refused, for one maximum election timeout', () => {
+  it('requests pre-votes immediately, then every 20 ms while refused, for one maximum election timeout', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.step({ kind: 'peerLost', peer: 'a' });
     let asked = 0;
@@ -319,7 +319,7 @@ describe('a follower whose link to the leader closed', () => {
     expect(c.take('b', 'preVoteReply')).toMatchObject([{ granted: true }]);
   });
 
-  it('wins at once where both links are seen to close', () => {
+  it('wins immediately where both links are seen to close', () => {
     const b = at1({ id: 'b', leader: 'a' });
     b.step({ kind: 'peerLost', peer: 'a' });
     b.deliver('c', reply('preVoteReply', 'c'));
@@ -371,7 +371,7 @@ describe('a follower whose link to the leader closed', () => {
     ['asked too long ago', { lastIndex: 5, lastTerm: 1 }, 501],
     ['has less of the log', { lastIndex: 0, lastTerm: 0 }, 1],
     ['is of a worse rank', { position: 2 }, 1],
-  ])('campaigns itself at once if the other %s', (_, fields, afterMs) => {
+  ])('campaigns itself immediately if the other %s', (_, fields, afterMs) => {
     const b = at1({ id: 'b', leader: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 0, ...fields }));
     b.advance(afterMs / 2);

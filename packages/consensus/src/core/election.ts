@@ -94,7 +94,7 @@ export function tickElection(raft: Raft): void {
 }
 
 /**
- * Handles the loss of the link to the leader: starts the PreVote phase at once (guarantee F3
+ * Handles the loss of the link to the leader: starts the PreVote phase immediately (guarantee F3
  * Detecting a loss).
  */
 export function forgetLeader(raft: Raft, peer: PeerId): void {
@@ -372,7 +372,7 @@ function learnLeader(raft: Raft, message: VoteReply): void {
   if (state.now < state.urgentUntil) state.askAt = state.now + preVoteRetryMs;
 }
 
-/** Campaigns at once, because the leader transfers leadership to this server. */
+/** Campaigns immediately, because the leader transfers leadership to this server. */
 export function onTimeoutNow(raft: Raft, from: PeerId, message: TimeoutNow): void {
   const { state } = raft;
   if (message.term !== state.term || state.role !== 'follower' || state.leader !== from) return;

@@ -98,7 +98,7 @@ describe('a disk that hangs or fails', () => {
     expect(a.take('c', 'preVoteReply')).toMatchObject([{ granted: false }]);
   });
 
-  it.each(['full', 'failed'] as const)('%s: the leader hands over at once and stops campaigning', (state) => {
+  it.each(['full', 'failed'] as const)('%s: the leader hands over immediately and stops campaigning', (state) => {
     const a = activeLeader({ disk: 'manual' });
     a.propose('x');
     a.step({ kind: 'disk', state });
@@ -168,7 +168,7 @@ describe('a transfer', () => {
     expect(a.core.role()).toBe('in-control');
   });
 
-  it('lets the target campaign at once, despite a recent message from the leader', () => {
+  it('lets the target campaign immediately, despite a recent message from the leader', () => {
     const c = new CoreHarness({ id: 'c', term: 2, log: [1, 2], leader: 'a' });
     c.deliver('a', { type: 'timeoutNow', term: 2 });
     const [request] = c.take('b', 'vote');
@@ -189,7 +189,7 @@ describe('a transfer', () => {
     expect(a.propose('y')).toBe(3);
   });
 
-  it('fails at once to a server that is no member, or from one that is not the leader', () => {
+  it('fails immediately to a server that is no member, or from one that is not the leader', () => {
     const a = activeLeader();
     a.step({ kind: 'transfer', to: 'x' });
     expect(a.wishes).toMatchObject([{ transferFailed: true }]);

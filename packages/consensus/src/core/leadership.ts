@@ -91,7 +91,7 @@ export function changeLink(raft: Raft, peer: PeerId, up: boolean): void {
   if (up && state.toAsk.has(peer)) sendRollbackChecks(raft);
   const progress = state.peers.get(peer);
   if (progress === undefined) return;
-  // A snapshot that the closed link interrupted continues at once.
+  // A snapshot that the closed link interrupted continues immediately.
   progress.snapshotAfter = Number.NEGATIVE_INFINITY;
   becomeProbe(progress, progress.match > 0 ? progress.match + 1 : lastIndex(state.log) + 1, state.now);
   if (up && state.round > 0) sendRound(raft, peer);

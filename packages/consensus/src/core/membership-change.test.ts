@@ -37,7 +37,7 @@ function change(a: CoreHarness, members: readonly ConfiguredMember[]): string {
 const membersOf = (a: CoreHarness) => a.state.configurations.at(-1)!.members;
 
 describe('a change of members', () => {
-  it('is one entry, in force as soon as it is appended, and replicated to newcomers', () => {
+  it('is one entry, in effect as soon as it is appended, and replicated to newcomers', () => {
     const a = activeLeader();
     expect(change(a, [...formed, learner('d')])).toBe('in force by 3');
     expect(membersOf(a)).toEqual([...formed, learner('d')]);
@@ -295,7 +295,7 @@ describe('a server that lost its disk (I8)', () => {
 });
 
 describe('a configuration', () => {
-  it('that was appended and lost is not in force any more', () => {
+  it('that was appended and lost is not active any more', () => {
     const b = new CoreHarness({ id: 'b', term: 2, log: [1, { term: 2, members: ['a', 'b'] }], commit: 1 });
     expect(membersOf(b).length).toBe(2);
     b.deliver('c', {

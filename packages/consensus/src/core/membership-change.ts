@@ -15,7 +15,7 @@ export type MembersAnswer =
   | 'not-in-control';
 
 /**
- * Appends a configuration change, which takes effect at once (thesis 4.1). The same rules readmit a server that has
+ * Appends a configuration change, which takes effect immediately (thesis 4.1). The same rules readmit a server that has
  * lost its disk (packages/consensus/README.md, Members).
  */
 export function changeMembers(raft: Raft, members: readonly ConfiguredMember[]): MembersAnswer {

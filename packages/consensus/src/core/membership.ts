@@ -3,12 +3,12 @@ import { absentIncarnation } from '@lic/interfaces/internal';
 import { invariant } from './invariant.ts';
 import type { Configuration, RaftState } from './state.ts';
 
-/** The configuration in force. */
+/** The active configuration. */
 export function configuration(state: RaftState): Configuration {
   return state.configurations[state.configurations.length - 1]!;
 }
 
-/** The configuration in force at `index`, which must not be compacted away. */
+/** The active configuration at `index`, which must not be compacted away. */
 export function configurationAt(state: RaftState, index: number): Configuration {
   return state.configurations.findLast((each) => each.index <= index) ?? state.configurations[0]!;
 }

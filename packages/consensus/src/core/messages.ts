@@ -75,8 +75,8 @@ export interface AppendReply {
 }
 
 /**
- * Rejects an append: the sender has no entry at `prevIndex` with that term. The hint skips a whole term at once (Raft
- * paper, 5.3).
+ * Rejects an append: the sender has no entry at `prevIndex` with that term. The hint skips a whole term in one step
+ * (Raft paper, 5.3).
  */
 export interface AppendRefused {
   readonly type: 'appendRefused';
@@ -144,7 +144,7 @@ export interface NewerTerm {
   readonly term: number;
 }
 
-/** TimeoutNow: tells the target of a leadership transfer to campaign at once (thesis 3.10). */
+/** TimeoutNow: tells the target of a leadership transfer to campaign immediately (thesis 3.10). */
 export interface TimeoutNow {
   readonly type: 'timeoutNow';
   readonly term: number;

@@ -13,7 +13,7 @@ export function linkTo(state: RaftState, peer: PeerId): LinkState {
   return link;
 }
 
-/** Sends at once, if the link is up. */
+/** Sends immediately, if the link is up. */
 export function send(raft: Raft, to: PeerId, message: Message): void {
   if (linkTo(raft.state, to).up) raft.state.outbox.push({ to, message });
 }

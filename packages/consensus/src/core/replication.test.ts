@@ -179,7 +179,7 @@ describe('a leader', () => {
     expect((a.take('b', 'append') as Append[]).map((message) => message.entries.length)).toEqual([20]);
   });
 
-  it('tells an idle follower of a commit at once, and only once', () => {
+  it('tells an idle follower of a commit immediately, and only once', () => {
     const a = leader({ term: 1 });
     a.deliver('b', ack('b', 1, 1));
     expect(a.take('b', 'append')).toMatchObject([{}, { commit: 1, entries: [] }]);

@@ -108,7 +108,7 @@ describe('a read barrier', () => {
 
   it('waits until what was committed at the request is applied', () => {
     const a = activeLeader();
-    // Committed, but this harness would apply it at once: look at the core alone.
+    // Committed, but this harness would apply it immediately: look at the core alone.
     a.core.propose(Buffer.from('x'));
     a.core.step(
       { kind: 'message', from: 'b', message: { type: 'appendReply', term: 2, match: 2, incarnation: 'b-1' } },
@@ -158,7 +158,7 @@ describe('a read barrier', () => {
     expect(new CoreHarness({ term: 0 }).read()).toBe(0);
   });
 
-  it('starts a round at once if the last is old enough, and shares it among all barriers', () => {
+  it('starts a round immediately if the last is old enough, and shares it among all barriers', () => {
     const a = activeLeader();
     a.now += 150;
     const rounds = [a.read(), a.read()];
@@ -210,7 +210,7 @@ describe('rounds', () => {
     expect(a.core.wakeAt()).toBe(100);
   });
 
-  it('are answered at once, although the disk is busy', () => {
+  it('are answered immediately, although the disk is busy', () => {
     const b = new CoreHarness({ id: 'b', disk: 'manual' });
     b.deliver('a', { type: 'round', term: 3, round: 7, commit: 0, acknowledged: [] });
     expect(b.take('a')).toEqual([{ type: 'roundReply', term: 3, round: 7, incarnation: 'b-1' }]);

@@ -81,7 +81,9 @@ export function beginDueRound(raft: Raft): void {
   if (hasPendingReads(raft.state) && raft.state.now >= nextRoundAt(raft)) broadcastRound(raft);
 }
 
-/** When the leader's next heartbeat round is due. A single server needs no replies, so it confirms reads at once. */
+/**
+ * When the leader's next heartbeat round is due. A single server needs no replies, so it confirms reads immediately.
+ */
 export function nextRoundAt({ state, config }: Raft): number {
   return hasPendingReads(state) && quorumSize(state) === 1 ? state.now : state.roundAt + heartbeatMsOf(config.timing);
 }

@@ -213,7 +213,7 @@ describe('a snapshot from the leader', () => {
     expect(b.state.log).toMatchObject({ baseIndex: 3, baseTerm: 3 });
   });
 
-  it('brings the configuration in force with it', () => {
+  it('brings the active configuration with it', () => {
     const b = new CoreHarness({ id: 'b', term: 2, leader: 'a' });
     const changed = members.map((member) => (member.id === 'c' ? { ...member, incarnation: 'c-2' } : member));
     b.step({ kind: 'snapshotReceived', meta: meta(9, 2, changed) });
@@ -235,7 +235,7 @@ describe('a configuration entry', () => {
     ...fields,
   });
 
-  it('is in force on append, and out of force when it is removed', () => {
+  it('is active on append, and inactive when it is removed', () => {
     const b = new CoreHarness({ id: 'b', term: 1, log: [1] });
     expect(b.core.role()).not.toBe('learner');
     b.deliver('a', append({}));

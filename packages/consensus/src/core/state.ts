@@ -89,7 +89,7 @@ export interface RaftLog {
   resets: number;
 }
 
-/** A configuration: in force from the moment its entry is appended (thesis 4.1). */
+/** A configuration: in effect from the moment its entry is appended (thesis 4.1). */
 export interface Configuration {
   /** The index of its entry; 0 for the configuration that the triad was formed with. */
   readonly index: number;

@@ -46,7 +46,7 @@ export class DiskWriter {
     const startedMs = this.#runtime.monotonic();
     this.writingSinceMs = startedMs;
     let done: Promise<unknown>;
-    // Both calls are made at once, so the store handles them in this order with one sync.
+    // Both calls are made simultaneously, so the store handles them in this order with one sync.
     const resetting = reset === null ? undefined : this.#store.resetTo(reset);
     if (vote === null && entries.length === 0) done = resetting ?? Promise.resolve();
     else {

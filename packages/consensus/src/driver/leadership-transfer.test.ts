@@ -78,7 +78,7 @@ describe('a leadership transfer', () => {
     expect(a.consensus.status().state).toBe('in-control');
   });
 
-  it('is refused at a follower and during another transfer; to itself it succeeds at once', async () => {
+  it('is refused at a follower and during another transfer; to itself it succeeds immediately', async () => {
     const triad = await TestTriad.start('transfer refused');
     const a = await triad.decided();
     await expect(triad.server('b').consensus.transferControl('c')).rejects.toEqual(code('NOT_IN_CONTROL'));

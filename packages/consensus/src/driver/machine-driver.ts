@@ -48,8 +48,8 @@ export class MachineDriver<Result> {
         this.#snapshotting.count(entry.data);
         events.onApplied(entry, result);
       },
-      // A no-op or configuration entry is reported at once, so that a leader becomes active before the commands that
-      // follow are applied.
+      // A no-op or configuration entry is reported immediately, so that a leader becomes active before the commands
+      // that follow are applied.
       onOwnEntry: ({ index }) => this.#onApplied(index),
       onApplied: (index) => this.#onApplied(index),
       // A command that needs preparing may take long. The followers must apply it at the same time, or they would take
@@ -103,7 +103,7 @@ export class MachineDriver<Result> {
     if (ready.committed.length > 0) this.applier.add(ready.committed);
   }
 
-  /** Applies what is queued: at once if a client may wait for it, and otherwise a little later. */
+  /** Applies what is queued: immediately if a client may wait for it, and otherwise a little later. */
   run(ready: Ready): void {
     const { role } = this.#parts.state;
     // A candidate applies entries while it waits for votes.

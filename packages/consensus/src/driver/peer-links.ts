@@ -29,7 +29,7 @@ export class PeerLinks {
     this.#logger = logger;
   }
 
-  /** Subscribes to the network's links. Those that are up are reported at once. */
+  /** Subscribes to the network's links. Those that are up are reported immediately. */
   start(network: PeerNetwork): void {
     network.channel(consensusChannel).onLink((link) => this.#take(link));
     network.onLost((peer) => {

@@ -272,7 +272,7 @@ export class RaftEngine<Result> implements Engine {
     this.#links.stop();
   }
 
-  /** Stops for good after a violated invariant, so that no harm is done. */
+  /** Stops permanently after a violated invariant, so that no harm is done. */
   #halt(error: unknown): void {
     if (this.#loop.isStopped) return;
     const report = { ...reportOf(this.#core.state), inputs: this.#loop.inputs };
@@ -306,8 +306,8 @@ export class RaftEngine<Result> implements Engine {
 
   /**
    * Notifies listeners of changes. An election waits for the followers' writes, and listeners are slow when there are
-   * many clients. So a follower reports changes after its synchronous write. A leader reports at once, also when it has
-   * just stepped down. Returns whether the notification was deferred.
+   * many clients. So a follower reports changes after its synchronous write. A leader reports immediately, also when it
+   * has just stepped down. Returns whether the notification was deferred.
    */
   #report(isWriting: boolean): boolean {
     const isLeader = this.#core.state.role === 'leader';

@@ -20,7 +20,7 @@ export interface HarnessEntry {
   readonly kind?: LogEntry['kind'];
   /** A command's text. Default `<term>.<index>`, so that logs are easy to compare. */
   readonly data?: string;
-  /** The members of a configuration, which is in force from this entry on, committed or not. */
+  /** The members of a configuration, which is active from this entry on, committed or not. */
   readonly members?: readonly MemberLike[];
 }
 
@@ -32,7 +32,7 @@ export interface HarnessSnapshot {
   /** The last entry that it includes, and that entry's term. */
   readonly index: number;
   readonly term: number;
-  /** The configuration in force there. Default: the first one. */
+  /** The active configuration there. Default: the first one. */
   readonly members?: readonly MemberLike[];
   /** The commands that the state machine had applied. Default: none. */
   readonly commands?: readonly string[];
@@ -125,7 +125,7 @@ export interface CoreHarnessOptions {
   readonly now?: number;
   /** Seed of the random parts of election timeouts. Default 1. */
   readonly seed?: number;
-  /** `instant`: writes are on disk at once. `manual`: when `finishWrite` is called. Default `instant`. */
+  /** `instant`: writes are on disk immediately. `manual`: when `finishWrite` is called. Default `instant`. */
   readonly disk?: 'instant' | 'manual';
   /**
    * `auto`: snapshots are sent as one message, and are stored and acknowledged by the receiver. `manual`: they appear
@@ -145,6 +145,6 @@ export interface RestartOptions extends CoreHarnessOptions {
    * promises (guarantee I8 No vote after data loss).
    */
   readonly isEmptied?: boolean;
-  /** `lic recover`: the others are lost for good, and this server becomes the only member. */
+  /** `lic recover`: the others are lost permanently, and this server becomes the only member. */
   readonly isRecovering?: boolean;
 }

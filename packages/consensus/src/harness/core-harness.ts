@@ -19,8 +19,8 @@ export { harnessEntry } from './harness-entries.ts';
 export { lanTiming } from './harness-state.ts';
 
 /**
- * Tests a single core: sets any state, delivers any message in any order, and returns what the core did. Committed entries are applied at once.
- * README.md is its tutorial.
+ * Tests a single core: sets any state, delivers any message in any order, and returns what the core did. Committed
+ * entries are applied immediately. README.md is its tutorial.
  *
  * ```ts
  * const a = new CoreHarness({ term: 3, log: [1, 1, 2], commit: 2 });

@@ -117,7 +117,7 @@ describe('after two disks were restored from older copies', () => {
     ['sends reports', (): void => {}],
     ['sends no reports', withoutReports],
   ])(
-    'a server whose snapshot has no history is no stand-by of a leader that lacks its entries and %s',
+    'a server whose snapshot has no history is no standby of a leader that lacks its entries and %s',
     { tags: 'slow' },
     async (_, change) => {
       const { triad, a, b, c, rollBack, boot } = await copied('no history', { snapshotEntries: 8 });

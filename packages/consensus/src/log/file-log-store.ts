@@ -489,8 +489,8 @@ class FileLogStore implements LogStore {
   }
 
   /**
-   * Seals the last batch once the log is idle. A new commit index is sealed at once, because the process may be killed
-   * right after it has answered a client.
+   * Seals the last batch once the log is idle. A new commit index is sealed immediately, because the process may be
+   * killed right after it has answered a client.
    */
   #sealWhenIdle(): void {
     if (this.#writer?.isUnsealed !== true) return;

@@ -60,7 +60,7 @@ describe('a borrow token', () => {
     await refuses(text.replace('"host":"laptop"', '"host":"desktop"'), 'BORROW_SIGNATURE', vendor.publicKey, 'desktop');
   });
 
-  it('is verified by servers that have its license in force, after the vendor key is retired', async () => {
+  it('is verified by servers that have loaded its license, after the vendor key is retired', async () => {
     await expect(verifyPresentedToken(await sign(), foreign.publicKey, active)).resolves.toMatchObject(fields);
     await expect(verifyPresentedToken(await sign({}, foreign), foreign.publicKey, active)).rejects.toMatchObject({
       code: 'BORROW_SIGNATURE',

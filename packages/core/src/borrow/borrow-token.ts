@@ -45,7 +45,7 @@ const borrowTokenSchema = z.strictObject({
   vendorData: z.string().max(licenseLimits.vendorDataCharsMax).optional(),
   /** The triad instance that granted the borrow. */
   instance: name,
-  /** The license files that were in force when the seats were borrowed. */
+  /** The license files that were active when the seats were borrowed. */
   licenses: licenseTexts.min(1),
   /** The public identity key of the server that signed the token. */
   server: z.string().max(nameCharsMax),

@@ -203,7 +203,7 @@ function checkCount(
 }
 
 /**
- * The highest count that is in force at any one time from `fromMs` on. The client's clock may be behind, so a later
+ * The highest count that is active at any one time from `fromMs` on. The client's clock may be behind, so a later
  * start counts too.
  */
 function mostAtOnce(parts: readonly EntitledPart[], fromMs: number, withOverdraft: boolean): number {

@@ -89,7 +89,7 @@ describe('prepare', () => {
     expect(fixture.ledger.hash()).toBe(before);
   });
 
-  it('passes everything else at once, including invalid commands', () => {
+  it('passes everything else immediately, including invalid commands', () => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
     expect(fixture.ledger.prepare(encodeCommand({ kind: 'tick', at: 0 }))).toBeUndefined();
     expect(fixture.ledger.prepare(new Uint8Array([1, 2, 3]))).toBeUndefined();

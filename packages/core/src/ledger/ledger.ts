@@ -50,17 +50,17 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   /** The head of the usage record. */
   usage(): UsageHead;
   /**
-   * The license in force, or null before `open`. For several files, the first one with the features of all, so a
+   * The active license, or null before `open`. For several files, the first one with the features of all, so a
    * feature and version may occur more than once.
    */
   license(): License | null;
   /** The (first) license's text as it was signed, or null. */
   licenseText(): string | null;
-  /** The texts of all license files in force, in order; none before `open`. */
+  /** The texts of all active license files, in order; none before `open`. */
   licenseTexts(): readonly string[];
   /** The hashes of the sets of licenses that reloads have replaced under ledger version 12 or later. */
   formerLicenseHashes?(): readonly string[];
-  /** The licenses that count in a set although they were once superseded. The default is the set in force. */
+  /** The licenses that count in a set although they were once superseded. The default is the active set. */
   superseded(licenses?: readonly License[]): readonly SupersededLicense[];
   /**
    * The pools in the license's order, then removed pools that still have grants (count 0). O(pools). `nowMs` is the
@@ -116,7 +116,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
    * Includes entries for features that share pools with it. An entry that waits throughout is seen exactly once.
    */
   queue(feature: string): IterableIterator<QueueView>;
-  /** The name of a feature's queue. All features that share pools under the license in force have the same queue. */
+  /** The name of a feature's queue. All features that share pools under the active license have the same queue. */
   queueNameOf(feature: string): string;
   /**
    * The first entry of each queue. A new leader waits at most one second for the clients of these entries to resume.
@@ -134,7 +134,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   forecast(supposed: SupposedCheckout): Forecast;
   /**
    * Converts a stored denial to what its client is told: it has today's wording, and `earliestMs` only if more seats
-   * are free then under the license in force. Changes nothing.
+   * are free then under the active license. Changes nothing.
    *
    * @param wording `stored` keeps the stored wording, for a caller that masks names and then calls `wordedDenial`.
    */
@@ -149,7 +149,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   administratorBy(key: string): Administrator | undefined;
   /** The acknowledged notices, the oldest first. O(their number). */
   acknowledgements(): readonly Acknowledgement[];
-  /** The policy in force, as text and parsed. Null if none was ever set. */
+  /** The active policy, as text and parsed. Null if none was ever set. */
   policy(): { readonly text: string; readonly document: PolicyDocument } | null;
   /**
    * Previews a policy's changes and denials, against the state at the generator's first step. O(grants + queue
@@ -163,7 +163,7 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   ): Pick<LicError, 'code' | 'message'> | null;
   /** The form of a user's name by which seats compare it: without case, unless the policy keeps it, and without a listed domain. */
   userKey?(user: string): string;
-  /** The groups of the policy in force that this user is a member of. */
+  /** The groups of the active policy that this user is a member of. */
   groupsOf(user: string): readonly string[];
   /** The verdict of a checkout's policy stage on one seat for `asker`, and the rules that match. Changes nothing. */
   explainPolicy(feature: string, asker: Asker): PolicyExplanation;
@@ -178,11 +178,11 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   overReserved?(): readonly OverReservedView[];
   /** How long a grant may be idle before it is made *ending*, ms. Undefined if there is no limit, or no such grant. */
   idleMsFor(grant: string): number | undefined;
-  /** The shortest hold that a session can have under the license, settings and extension in force, ms. */
+  /** The shortest hold that a session can have under the license, settings and extension in effect, ms. */
   shortestHoldMs(): number;
-  /** The longest hold that any grant can have under the license, settings and extension in force, ms. */
+  /** The longest hold that any grant can have under the license, settings and extension in effect, ms. */
   longestHoldMs(): number;
-  /** The longest lease of the license in force, ms. */
+  /** The longest lease of the active license, ms. */
   longestLeaseMs(): number;
   /** By how much the leader may extend each lease, ms. */
   leaseExtensionMs(): number;
@@ -200,11 +200,11 @@ export interface SettingsViews {
 
 /** The ledger's views of the groups that come from a directory. */
 export interface DirectoryViews {
-  /** Each group of the policy in force that names a directory group, with that name. */
+  /** Each group of the active policy that names a directory group, with that name. */
   directoryLinks(): readonly (readonly [name: string, directory: string])[];
   /** A directory group by the name that policies give it. Undefined if nothing of it is stored. */
   directoryGroup(directory: string): DirectoryGroupView | undefined;
-  /** The groups of the policy in force whose rules apply to this user, and why. */
+  /** The groups of the active policy whose rules apply to this user, and why. */
   explainGroups(user: string): readonly UserGroup[];
 }
 

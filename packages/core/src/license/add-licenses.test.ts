@@ -21,7 +21,7 @@ function add(inForce: readonly License[], files: readonly License[]) {
 }
 
 describe('adding licenses', () => {
-  it('keeps the licenses in force, and counts a repeated file once', () => {
+  it('keeps the active licenses, and counts a repeated file once', () => {
     expect(add([file('a')], [file('b'), file('a'), file('b')])).toEqual({ ids: ['a', 'b'], added: ['b'], dropped: [] });
   });
 

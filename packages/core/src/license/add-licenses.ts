@@ -11,9 +11,9 @@ export type DroppedLicense =
 export interface LicenseAddition {
   /** The new set. It may be empty, and `combineLicenses` may refuse it. */
   readonly licenses: readonly License[];
-  /** The licenses of the new set that were not in force. */
+  /** The licenses of the new set that were not active. */
   readonly added: readonly License[];
-  /** Licenses in force and new ones that are not in the new set. */
+  /** Active licenses and new ones that are not in the new set. */
   readonly dropped: readonly DroppedLicense[];
 }
 
@@ -26,7 +26,7 @@ export function licenseEndMs({ features }: Pick<License, 'features'>): number {
 
 /**
  * Adds licenses to a set. A new license replaces the one with its id. Then superseded licenses are dropped, and then
- * those that have ended at `timeMs`. A license that is given twice, or is in force already, counts once.
+ * those that have ended at `timeMs`. A license that is given twice, or is active already, counts once.
  *
  * A successor takes the position of its predecessor, because the first license of a set decides the servers' addresses.
  */

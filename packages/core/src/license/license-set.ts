@@ -8,7 +8,7 @@ import { type SuppliedFeature, unpackFeatures } from './packages.ts';
 
 /**
  * Fields that may differ between entries of the same feature and version. Their seats add up, each while its entry is
- * in force.
+ * in effect.
  */
 const variableFields: ReadonlySet<string> = new Set([
   'name',

@@ -1,7 +1,7 @@
 import type { License } from './license.ts';
 import { featureEndMs, featureStartMs } from './validity.ts';
 
-/** A license in a list of the licenses in force. Times are in ISO 8601, UTC. */
+/** A license in a list of the active licenses. Times are in ISO 8601, UTC. */
 export interface LicenseSummary extends Pick<License, 'id' | 'vendor' | 'licensee' | 'issuedAt'> {
   /** How many features it has. */
   readonly features: number;

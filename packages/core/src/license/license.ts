@@ -164,7 +164,7 @@ export const licenseFeatureSchema = z.strictObject({
    * seats.
    */
   metered: z.enum(counterPeriods).describe('"day", "month", "year" or "once"').optional(),
-  /** When the feature becomes valid: a date (from 00:00 UTC) or an instant. If absent, it is valid at once. */
+  /** When the feature becomes valid: a date (from 00:00 UTC) or an instant. If absent, it is valid immediately. */
   startsAt: dateOrInstant('from its beginning').optional(),
   /** When the feature expires: a date (at the end of that day, UTC) or an instant. If absent, it is permanent. */
   expiresAt: dateOrInstant('to the end of that day').optional(),

@@ -36,7 +36,7 @@ it('is case-sensitive if the key is false', () => {
   expect(fixture.client('a', { user: 'eve', host: 'pc' }).checkout('compare').kind).toBe('granted');
 });
 
-it('is not in force before all servers know it', () => {
+it('is not active before all servers know it', () => {
   const fixture = new LedgerFixture(features, { ledgerVersion: ignoreCaseVersion - 1 });
   expect(fixture.reply({ kind: 'policy', text, document: parsePolicy(text) })).toMatchObject({
     code: 'LEDGER_VERSION',

@@ -24,10 +24,10 @@ export interface UsageCheckOptions {
    * be verified, and neither can the servers' keys.
    */
   readonly vendorKey?: VendorKeys;
-  /** License files that were in force before the first record, for the case that the record with them was deleted. */
+  /** License files that were active before the first record, for the case that the record with them was deleted. */
   readonly licenses?: readonly string[];
   /**
-   * License files that are in force after the last record. They name the newest signer if no earlier license is known.
+   * License files that are active after the last record. They name the newest signer if no earlier license is known.
    */
   readonly licensesAtEnd?: readonly string[];
   /** Whether any number of records at the end may be unsigned. By default, more than servers leave is an error. */
@@ -65,7 +65,7 @@ export interface UsageVerdict {
 
 /**
  * Checks a usage record: that no number is missing, the chain of hashes, the licenses, and each server's signature by
- * the license in force at that record. It reads the record once, in constant memory.
+ * the active license at that record. It reads the record once, in constant memory.
  *
  * @throws The errors of `verifyLicense`, for `licenses` and `licensesAtEnd`.
  */

@@ -213,7 +213,7 @@ export type UsageRecord =
   | { readonly kind: 'drain'; readonly server: string; readonly key: string; readonly on: boolean }
   /**
    * The leader signed the chain up to record `signed`, whose hash is `head`; see `usageSignedBytes`. `key`: its
-   * identity key, which the license in force names. `signature`: base64url.
+   * identity key, which the active license names. `signature`: base64url.
    */
   | {
       readonly kind: 'signed';

@@ -34,7 +34,7 @@ export interface UsageSignature {
   /** The server's identity key. */
   readonly key: string;
   /**
-   * The server's name in the license in force. Null if no license is known, because the record with it was deleted with
+   * The server's name in the active license. Null if no license is known, because the record with it was deleted with
    * an older file.
    */
   readonly server: string | null;
@@ -54,7 +54,7 @@ interface NotedRecord extends UsageMoment {
 /** Checks the licenses in the record, and the servers' signatures with the keys that the licenses name. */
 export class SignatureCheck {
   readonly #vendorKey: VendorKeys | undefined;
-  /** Names of the servers in force by their keys. */
+  /** Names of the current servers by their keys. */
   #servers: ReadonlyMap<string, string> | undefined;
   /** The newest records, each at its number modulo {@link signedRecordsBehindMax}. */
   readonly #noted: NotedRecord[] = [];
@@ -122,7 +122,7 @@ export class SignatureCheck {
   }
 
   /**
-   * Looks up the newest signer in the license that is in force after the last record, if no earlier license was known.
+   * Looks up the newest signer in the license that is active after the last record, if no earlier license was known.
    *
    * @throws If one of the files is not valid.
    */

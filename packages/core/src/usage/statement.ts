@@ -69,7 +69,7 @@ export function statementSchema() {
         .regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'expected a code of up to 64 uppercase letters, digits or underscores'),
       times: count,
     }),
-    /** Each set of licenses that was in force in the month. */
+    /** Each set of licenses that was active in the month. */
     licenses: rows({ hash, ids: z.array(licenseId).min(1).max(licenseFilesMax) }).min(1),
     /** The number and hash of the last usage record before the month. */
     after: position,

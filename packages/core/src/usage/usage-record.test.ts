@@ -116,7 +116,7 @@ describe('the usage record', () => {
     expect(fixture.run(a.checkoutCommand('unknown', {}, 2)).lines).toEqual([]);
   });
 
-  it('begins with the license in force, and is absent before its ledger version', () => {
+  it('begins with the active license, and is absent before its ledger version', () => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1 }], { ledgerVersion: recoverVersion });
     expect(fixture.run(fixture.client('a').checkoutCommand('compare')).lines).toEqual([]);
     expect(fixture.ledger.usage()).toEqual({ records: 0, hash: chainStart, unsigned: 0, unsignedSinceMs: 0 });

@@ -44,7 +44,7 @@ export class LdapConnection {
   #socket: Socket | undefined;
   #end: (reason: Error) => void = () => {};
 
-  /** @param lookup Answers at once, since the timeouts here are the server's. */
+  /** @param lookup Answers immediately, since the timeouts here are the server's. */
   constructor(url: string, options: LdapOptions, lookup: Resolver) {
     const { protocol, port } = new URL(url);
     const host = hostOf(url);

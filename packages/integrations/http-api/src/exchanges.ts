@@ -70,7 +70,7 @@ export function serveAtLowPriority(
       });
     (isEssential ? essential : open).admit(key, untilReleased).catch((error: unknown) => {
       const { status, headers, bytes } = refusalOf(failureOf(error, context.logger));
-      // Connections are accepted one per iteration, which slows down a client that asks again at once.
+      // Connections are accepted one per iteration, which slows down a client that asks again immediately.
       exchange.begin(status, { ...headers, 'content-length': String(bytes.length), connection: 'close' });
       void exchange.write(bytes);
       exchange.end();

@@ -60,7 +60,7 @@ it.each([
   ['/api/v1/status', {}, 405],
   ['/redy', {}, 404],
   ['/api/v1/status', { origin: 'https://app.example.com' }, 204],
-])('a stand-by answers OPTIONS %s %j with %i', async (target, headers, status) => {
+])('a standby answers OPTIONS %s %j with %i', async (target, headers, status) => {
   expect(await setUp().answer(target, { method: 'OPTIONS', headers })).toMatchObject({ status });
 });
 

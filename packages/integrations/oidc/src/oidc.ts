@@ -197,7 +197,7 @@ class OidcProvider implements IdentityProvider {
     }
   }
 
-  /** The keys are read for each token, so that a new key works at once. `code`: what the token was issued for. */
+  /** The keys are read for each token, so that a new key works immediately. `code`: what the token was issued for. */
   async #verify(
     server: oauth.AuthorizationServer,
     tokens: oauth.TokenEndpointResponse,

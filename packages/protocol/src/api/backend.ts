@@ -47,8 +47,8 @@ export interface ApiBackend {
   /** Called when all work for a request has ended, which may be later than the end of its connection. */
   release?(request: object): void;
   /**
-   * Accepts a connection like that of any client, and sets its receiver at once. Its address has the scheme `http` or
-   * `https`, which means that the session outlives the connection. Absent: no seats are served here.
+   * Accepts a connection like that of any client, and sets its receiver immediately. Its address has the scheme `http`
+   * or `https`, which means that the session outlives the connection. Absent: no seats are served here.
    */
   readonly accept?: (connection: Connection) => void;
   /**

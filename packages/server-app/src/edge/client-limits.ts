@@ -26,7 +26,7 @@ export interface LimitedOptions {
   readonly clientLimits?: Partial<ClientLimits>;
 }
 
-/** The limit that is currently in force. */
+/** The limit that is currently active. */
 export function clientLimit({ clientLimits }: LimitedOptions, name: keyof ClientLimits): number {
   return clientLimits?.[name] ?? limits.quotas[name];
 }

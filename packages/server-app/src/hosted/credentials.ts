@@ -36,7 +36,7 @@ export function isKeyValid(key: PersonalKeyView | undefined, nowMs: number): boo
 
 /**
  * Whether the client has to repeat this request on a new connection before its key is denied. A client with a session
- * stays connected, and reconnects at once after a denial, so its user may have entered another key since the hello.
+ * stays connected, and reconnects immediately after a denial, so its user may have entered another key since the hello.
  */
 export function mayHaveNewerKey(
   ledger: Pick<Ledger, 'personalKeyBy' | 'requiresPersonalKeys'>,

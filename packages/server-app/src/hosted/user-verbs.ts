@@ -113,7 +113,7 @@ async function userAdd(
       ? firstOfEachName(keys, candidates).filter(({ isReplaced }) => replace === true || !isReplaced)
       : candidates.filter((user) => hasKey(keys, user));
   const skipped = candidates.filter((user) => !added.includes(user)).map(({ name }) => name);
-  // A repeated request leaves the first expiry in force.
+  // A repeated request leaves the first expiry in effect.
   const stored = added[0] && keys.personalKeyBy(added[0].key);
   const expiry = expiryOf(stored === undefined ? untilMs : stored.untilMs);
   return {

@@ -142,7 +142,7 @@ export class Waking {
 
   async #passDeadlines(endMs: number): Promise<void> {
     const { self, ledger, clock, signer, propose } = this.#parts;
-    // After the server's key was replaced, the ledger takes no signature until the new license is in force.
+    // After the server's key was replaced, the ledger takes no signature until the new license is active.
     let maySign = ledger.license()?.servers.some(({ key }) => key === self) === true;
     for (;;) {
       const deadlineMs = Math.ceil(ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY);

@@ -30,7 +30,7 @@ export interface Server {
   inspect(): ServerInspection;
   /**
    * Stops the server: notifies its clients, transfers leadership if it is the leader, and shuts down. With `handover:
-   * false` it shuts down at once. Idempotent; never throws.
+   * false` it shuts down immediately. Idempotent; never throws.
    */
   stop(options?: { readonly handover?: boolean }): Promise<void>;
 }

@@ -4,7 +4,7 @@ import type { Caller } from '@lic/protocol/api';
 
 /** The steps of admin requests and queries that depend on who runs the server. */
 export interface AdminHooks {
-  /** Resolves when a query may work for another time slice. Without this hook, a query begins at once. */
+  /** Resolves when a query may work for another time slice. Without this hook, a query begins immediately. */
   readonly nextQuerySlice?: (() => Promise<void>) | undefined;
   /** Throws a `LicError` if this policy may not be checked or applied. */
   readonly checkPolicy?: (document: PolicyDocument) => void;

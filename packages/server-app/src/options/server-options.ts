@@ -108,7 +108,7 @@ export interface CommonServerOptions extends LimitedOptions {
   /** Reads the license file, at the start and for a reload. */
   readLicense(): Promise<string>;
   /**
-   * Writes the license in force into the license file (guarantee M2 Active license). Default: the
+   * Writes the active license into the license file (guarantee M2 Active license). Default: the
    * file is left alone.
    */
   writeLicense?(text: string): Promise<void>;

@@ -130,7 +130,7 @@ export class SessionEvents {
 
   /**
    * Revokes a grant whose client may not trust the license's signer. The ledger serves a queue entry that shares seats
-   * whether or not its client is connected. That client may never have verified the license in force, and could obtain
+   * whether or not its client is connected. That client may never have verified the active license, and could obtain
    * the grant by a resume under another license. A client that finds its grant ending asks again.
    */
   #takeBack(id: string): void {

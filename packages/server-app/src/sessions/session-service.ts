@@ -260,7 +260,7 @@ export class SessionService {
     return queue.isDelayed ? undefined : (session) => table.isBound(session);
   }
 
-  /** The stand-by through which a session is bound; undefined if it is bound directly, or not bound. */
+  /** The standby through which a session is bound; undefined if it is bound directly, or not bound. */
   relayedBy(session: string): PeerId | undefined {
     return this.#components.table.bindingOf(session)?.link.relayedBy;
   }

@@ -3,7 +3,7 @@ import { chainStart, hashesOf, parseUsageLine } from '@lic/core/internal';
 import { errorCode, type FileSystem, LicError, type OpenFile } from '@lic/interfaces';
 import type { FirstRecords } from './old-files.ts';
 
-/** How much is read at once, bytes. */
+/** How much is read at a time, bytes. */
 const readBytes = 64 * 1024;
 const lineFeed = 10;
 const timeRecordBytesMax = 1_024;

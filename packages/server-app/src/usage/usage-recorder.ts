@@ -169,7 +169,7 @@ export class UsageRecorder {
     ];
   }
 
-  /** Writes the waiting lines if that is possible at once, and closes the directory. */
+  /** Writes the waiting lines if that is possible immediately, and closes the directory. */
   async close(): Promise<void> {
     if (this.#gathering !== undefined) this.#begin();
     this.#isClosed = true;

@@ -31,7 +31,7 @@ export class AddressRateLimiter {
 
   /**
    * Returns how long a connection of this address has to wait, in ms. Each waiting connection gets its own time slot,
-   * so that they don't all continue at once.
+   * so that they don't all continue simultaneously.
    */
   reserve(address: string): number {
     const bucket = this.#buckets.get(address);

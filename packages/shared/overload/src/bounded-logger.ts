@@ -3,7 +3,7 @@ import { TokenBucket } from './token-bucket.ts';
 
 /** The limits of a log. A kind of line is a message together with its field `code`. */
 export const logLimits = {
-  /** The rate limit for the lines of one kind. A whole lab may activate at once. */
+  /** The rate limit for the lines of one kind. A whole lab may activate simultaneously. */
   rate: { perSecond: 1, burst: 200 },
   /** The kinds that are limited separately. All further ones share one limit. */
   kindsMax: 1_000,

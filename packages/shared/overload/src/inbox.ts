@@ -30,7 +30,7 @@ export interface InboxOwner {
 export interface InboxPolicy {
   /** Whether thousands of clients may be about to reconnect. */
   isStormExpected(): boolean;
-  /** Whether clients can get a session here, which they can't at a stand-by. */
+  /** Whether clients can get a session here, which they can't at a standby. */
   servesSessions(): boolean;
   /** The administrator's limit of requests in flight for each connection. */
   requestsPerConnection(): number;
@@ -105,7 +105,7 @@ export class Inbox implements MessageSource {
     return this.#isPaused || this.#isParked || this.#delay !== undefined;
   }
 
-  /** Handles a received message at once if the limits allow it, and queues it otherwise. */
+  /** Handles a received message immediately if the limits allow it, and queues it otherwise. */
   add(message: Message): void {
     const { scheduler } = this.#group;
     const isNext = this.#waiting === undefined && this.#mayHandle && scheduler.mayHandleNow(this);
@@ -144,7 +144,7 @@ export class Inbox implements MessageSource {
   charge(weight = 1): void {
     const { clock, addressRates, policy } = this.#group;
     const { withSession, withoutSession } = limits.rates;
-    // A client at a stand-by has no session there, but may be relayed, or wait for an election.
+    // A client at a standby has no session there, but may be relayed, or wait for an election.
     this.#bucket ??= new TokenBucket(this.hasSession || !policy.servesSessions() ? withSession : withoutSession);
     if (this.#bucket.take(clock.monotonic(), weight)) return;
     addressRates.count(this.address, weight);

@@ -51,17 +51,20 @@ function source(
 it.each([
   { who: 'new clients', hasSession: false, sliceMs: sliceMsMax },
   { who: 'clients with a session', hasSession: true, sliceMs: longSliceMsMax },
-])('handles messages of $who at once while the time slice has time left, and no more', ({ hasSession, sliceMs }) => {
-  for (let workedMs = 0; workedMs < sliceMs; workedMs++) {
+])(
+  'handles messages of $who immediately while the time slice has time left, and no more',
+  ({ hasSession, sliceMs }) => {
+    for (let workedMs = 0; workedMs < sliceMs; workedMs++) {
+      expect(scheduler.mayHandleNow({ hasSession })).toBe(true);
+      clock.nowMs += 1;
+      scheduler.handled();
+    }
+    expect(scheduler.mayHandleNow({ hasSession })).toBe(false);
+    // Other work has had as much time since.
+    clock.nowMs += sliceMs;
     expect(scheduler.mayHandleNow({ hasSession })).toBe(true);
-    clock.nowMs += 1;
-    scheduler.handled();
-  }
-  expect(scheduler.mayHandleNow({ hasSession })).toBe(false);
-  // Other work has had as much time since.
-  clock.nowMs += sliceMs;
-  expect(scheduler.mayHandleNow({ hasSession })).toBe(true);
-});
+  },
+);
 
 it('serves addresses round-robin, so that one with a thousand connections delays another by one message', async () => {
   for (let at = 0; at < 1_000; at++) scheduler.add(source('flood', '10.0.0.1', {}));

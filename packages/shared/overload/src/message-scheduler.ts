@@ -13,7 +13,7 @@ export interface MessageSource {
 }
 
 /**
- * Decides when messages of clients are handled: at once while the time slice lasts, and otherwise round-robin by
+ * Decides when messages of clients are handled: immediately while the time slice lasts, and otherwise round-robin by
  * address. Messages of other servers, the disk and timers run between two slices, so clients can't delay consensus
  * (guarantee B1 Servers come first).
  */

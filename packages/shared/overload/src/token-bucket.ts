@@ -1,7 +1,7 @@
 /** The rate and the size of a {@link TokenBucket}. */
 export interface Rate {
   readonly perSecond: number;
-  /** The size of the bucket: how many tokens may be taken at once before the rate applies. */
+  /** The size of the bucket: how many tokens may be taken in a burst before the rate applies. */
   readonly burst: number;
 }
 

@@ -21,7 +21,7 @@ export function choosePrimary(primaries: readonly Server[], experience: Experien
   if (usable.length === 0)
     return new Fault('behind', servers.map((server) => objectionTo(server, experience)).join('; '));
 
-  // A promoted stand-by that lacks changes does not rule out its predecessor, until it has taken changes of its own.
+  // A promoted standby that lacks changes does not rule out its predecessor, until it has taken changes of its own.
   const successors = servers.filter((server) => usable.includes(server) || hasOwnChanges(server));
   const candidates = usable.filter((server) => !successors.some((other) => isNewer(other.timeline, server.timeline)));
   const [first, second] = candidates;

@@ -15,7 +15,7 @@ const statementMsMax = connectionWaitMs + silenceMsMax;
 /** The pause before the next attempt at a server that has no free connection. */
 const fullPauseMs = 100;
 
-/** The fault of a change while commits wait for a stand-by. */
+/** The fault of a change while commits wait for a standby. */
 export function standbyMissing(): Fault {
   return new Fault('standbyMissing', 'its commits are waiting for a synchronous standby that is not connected');
 }
@@ -114,8 +114,8 @@ export class Connections {
   }
 
   /**
-   * Fails the changes that wait behind a missing stand-by, but keeps their connections. A backend that waits for a
-   * stand-by does not notice a closed connection, so each new connection would add to those that the server still has.
+   * Fails the changes that wait behind a missing standby, but keeps their connections. A backend that waits for a
+   * standby does not notice a closed connection, so each new connection would add to those that the server still has.
    */
   async #abandonStalledChanges(pools: Pools): Promise<void> {
     const changes = this.watchdog.pending.filter(({ isChange }) => isChange);

@@ -30,7 +30,9 @@ export interface DatabaseOptions {
 export interface TransactionOptions {
   /** Whether the transaction only reads, from one snapshot. Default: it may write, at `READ COMMITTED`. */
   readonly isReadOnly?: boolean;
-  /** A queue that starts the transaction in its turn. The time in it counts as waiting. Default: it starts at once. */
+  /**
+   * A queue that starts the transaction in its turn. The time in it counts as waiting. Default: it starts immediately.
+   */
   readonly inTurn?: <Result>(start: () => Promise<Result>) => Promise<Result>;
 }
 
@@ -89,9 +91,9 @@ export class Database {
   }
 
   /**
-   * Runs a statement that writes, without the guard. Outside a transaction it commits by itself in one round trip, so a
-   * process that freezes holds no lock. That commit waits for a synchronous stand-by even if `synchronous_commit` is
-   * `off` or `local`. The statement is never repeated, and may have taken effect although the call rejects.
+   * Runs a statement that writes, without the guard. Outside a transaction it commits automatically in one round trip,
+   * so a process that freezes holds no lock. That commit waits for a synchronous standby even if `synchronous_commit`
+   * is `off` or `local`. The statement is never repeated, and may have taken effect although the call rejects.
    */
   write<Row extends object>(text: string, ...values: readonly Value[]): Promise<Row[]> {
     if (this.isInTransaction) return this.query(text, ...values);

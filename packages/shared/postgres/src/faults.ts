@@ -7,7 +7,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
  * - `contended`: a lock or a connection of this process was not free in time. Nothing was changed.
  * - `full`: the server or its pooler allows no further connection.
  * - `diskFull`: the server's disk has no room. Nothing was changed.
- * - `standbyMissing`: commits wait for a synchronous stand-by.
+ * - `standbyMissing`: commits wait for a synchronous standby.
  * - `behind`: the primary lacks changes that this process has seen, or a newer primary has replaced it.
  * - `severalPrimaries`: more than one host is a primary, and none of them is safe to use.
  * - `unavailable`: any other cause.

@@ -4,7 +4,7 @@ import type { Server } from './host-probe.ts';
 import { connectionOptions } from './statements.ts';
 
 /**
- * A commit that has waited this long for a synchronous stand-by counts as stalled. A stand-by retries its connection
+ * A commit that has waited this long for a synchronous standby counts as stalled. A standby retries its connection
  * every 5 s by default, so a restart of either server takes less.
  */
 const stallMs = 10_000;
@@ -27,10 +27,12 @@ const selectStalled = `select
 /** The connections to one run of one server. */
 export class Pools {
   readonly server: Server;
-  /** Reads have their own connections, so that they don't wait behind changes that wait for a signer or a stand-by. */
+  /** Reads have their own connections, so that they don't wait behind changes that wait for a signer or a standby. */
   readonly reads: postgres.Sql;
   readonly changes: postgres.Sql;
-  /** How often somebody has cancelled a commit's wait for the stand-by. The server reports such a commit as a success. */
+  /**
+   * How often somebody has cancelled a commit's wait for the standby. The server reports such a commit as a success.
+   */
   cancelledWaits = 0;
   /** Until the first check, an earlier process may have left stalled commits behind. */
   #mayBeStalled = true;
@@ -63,7 +65,7 @@ export class Pools {
     return this.#mayBeStalled;
   }
 
-  /** Asks the server whether commits wait for a stand-by that is missing. Concurrent calls share one statement. */
+  /** Asks the server whether commits wait for a standby that is missing. Concurrent calls share one statement. */
   isStalled(): Promise<boolean> {
     this.#check ??= this.reads
       .unsafe<{ isSeen: boolean; isBlind: boolean }[]>(selectStalled)
@@ -90,7 +92,9 @@ export class Pools {
     }
   }
 
-  /** Closes all connections, which fails their statements. It cancels none, since that would end a wait for a stand-by. */
+  /**
+   * Closes all connections, which fails their statements. It cancels none, since that would end a wait for a standby.
+   */
   async close(timeoutSeconds: number): Promise<void> {
     await Promise.all([this.reads.end({ timeout: timeoutSeconds }), this.changes.end({ timeout: timeoutSeconds })]);
   }

@@ -16,7 +16,8 @@ type Answers = readonly (Server | Fault)[];
  * Keeps connections to whichever host is the primary.
  *
  * The driver would try one host after the other, take the first primary even if it is an old one, report only the last
- * host's error, and wait for a frozen server forever. So this class asks all hosts at once, and compares their answers.
+ * host's error, and wait for a frozen server forever. So this class asks all hosts simultaneously, and compares their
+ * answers.
  */
 export class Primary {
   readonly #settings: Settings;

@@ -15,7 +15,7 @@ const textArrayOid = 1009;
 /** Identifies one run of one server. A server can't stop being the primary without a restart, which changes this. */
 export const selectRun = 'select extract(epoch from pg_postmaster_start_time())::text as run';
 
-/** The driver's options for every connection. `Primary` tells a primary from a stand-by, so the driver need not. */
+/** The driver's options for every connection. `Primary` tells a primary from a standby, so the driver need not. */
 export const connectionOptions = {
   onnotice: false,
   fetch_types: false,

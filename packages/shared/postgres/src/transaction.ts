@@ -7,7 +7,7 @@ import { queryOf, type Statement, selectRun } from './statements.ts';
 
 /** How a transaction begins. */
 export interface Beginning {
-  /** Whether it only reads, from one snapshot. It then needs no stand-by. */
+  /** Whether it only reads, from one snapshot. It then needs no standby. */
   readonly isReadOnly: boolean;
   /** Until when it may wait for a connection and for each lock, on the platform's monotonic clock. */
   readonly deadlineMs: number;
@@ -71,7 +71,7 @@ export class Transaction {
       .unsafe('rollback')
       .then(ignore, ignore)
       .finally(() => this.#sql.release());
-    // Behind an abandoned statement, the rollback runs only when the stand-by is back.
+    // Behind an abandoned statement, the rollback runs only when the standby is back.
     if (this.#failure?.kind === 'standbyMissing') return;
     await this.#connections.watchdog.watch(ended, { isChange: this.#isChange }).catch(ignore);
   }

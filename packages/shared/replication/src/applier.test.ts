@@ -80,7 +80,7 @@ describe('applying', () => {
     expect(told).toEqual(['1=1', 'at 1', '2=2', 'at 2', '3=3', '4=4', 'at 4']);
   });
 
-  it('reports consensus entries at once, so that a leader becomes active before later entries', () => {
+  it('reports consensus entries immediately, so that a leader becomes active before later entries', () => {
     const { told, applier } = setUp();
     applier.add([{ index: 1, term: 1, kind: 'noop', data: new Uint8Array(0) }, command(2, 'a')]);
     applier.run();

@@ -63,7 +63,7 @@ export class MemoryPeerHub {
     for (const server of this.#servers.values()) for (const listener of server.lost) listener(peer);
   }
 
-  /** Closes the link between two servers for good, so that each counts the other as lost. */
+  /** Closes the link between two servers permanently, so that each counts the other as lost. */
   close(a: PeerId, b: PeerId): void {
     this.#closed.add(pair(a, b));
     for (const link of this.#links.filter((each) => pair(each.self, each.peer) === pair(a, b))) {

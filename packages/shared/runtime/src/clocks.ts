@@ -1,4 +1,4 @@
-/** The longest delay of a JavaScript timer. A longer one would fire at once. */
+/** The longest delay of a JavaScript timer. A longer one would fire immediately. */
 const delayMsMax = 2 ** 31 - 1;
 
 export const clockNow = (): number => Date.now();

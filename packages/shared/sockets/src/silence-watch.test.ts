@@ -58,7 +58,7 @@ it.each([0, 1, 2_499, 2_501, 4_999])('probes within pingAfterMs of traffic that 
   connection.heardBytes++;
   let trafficAtMs = Date.now();
   let longestMs = 0;
-  // The other side answers each probe at once.
+  // The other side answers each probe immediately.
   connection.ping.mockImplementation(() => {
     longestMs = Math.max(longestMs, Date.now() - trafficAtMs);
     trafficAtMs = Date.now();

@@ -19,7 +19,7 @@ export interface SilenceWatchOptions {
 
 /**
  * The number of groups, each with one timer. One timer for each connection would take too much memory, and with a
- * single timer all connections would be probed at once.
+ * single timer all connections would be probed simultaneously.
  */
 const groupsMax = 64;
 /**

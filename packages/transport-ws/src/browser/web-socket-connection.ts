@@ -145,8 +145,8 @@ export class WebSocketConnection implements Connection {
   }
 
   /**
-   * Ends the connection at once. A page can't drop what is buffered, but the close code tells the other side that it
-   * was aborted.
+   * Ends the connection immediately. A page can't drop what is buffered, but the close code tells the other side that
+   * it was aborted.
    */
   #fail(kind: CloseKind, message: string): void {
     this.#finish({ kind, message });

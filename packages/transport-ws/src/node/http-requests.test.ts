@@ -53,7 +53,7 @@ it('answers one request after the other on a connection, also if they offer HTTP
   }
 });
 
-it('ends a connection that sends thousands of requests at once, and notifies the handler', async () => {
+it('ends a connection that sends thousands of requests in a burst, and notifies the handler', async () => {
   const taken: HttpExchange[] = [];
   const { socket, closed } = await setUp((exchange) => taken.push(exchange));
   socket.write(head().repeat(5_000));

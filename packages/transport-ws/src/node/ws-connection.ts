@@ -154,7 +154,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     const isFirst = !this.#isBatching;
     this.#beginBatch();
     // Servers send frames without a mask, so ASCII text needs no buffer, and one write instead of two. Order is kept,
-    // since without compression ws writes at once.
+    // since without compression ws writes immediately.
     if (this.#isAccepted && frame.length === payloadBytes && typeof frame === 'string' && payloadBytes <= plainCharsMax)
       this.#plain += plainFrame(frame);
     else {
@@ -283,7 +283,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     else this.#finish(endByCode(code, address));
   }
 
-  /** Ends the connection at once, without a closing handshake. */
+  /** Ends the connection immediately, without a closing handshake. */
   #fail(kind: CloseKind, message: string): void {
     this.#finish({ kind, message });
     if (!this.#isAccepted) resetSocket(this.#socket);

@@ -15,7 +15,7 @@ describePostgres('processes on one database', (cluster) => {
       return Number(waiting) === count;
     });
 
-  /** Locks a customer's row, as a commit does that waits for a stand-by. */
+  /** Locks a customer's row, as a commit does that waits for a standby. */
   const lock = async (database: string, label: string) => {
     const session = sessionOn(cluster().primary, database);
     await session.unsafe(`begin; select from lic_hosting_customers where label = '${label}' for update`);

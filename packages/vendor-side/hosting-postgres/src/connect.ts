@@ -3,7 +3,7 @@ import { Database, type Settings } from '@lic/postgres';
 import { errorOf } from './errors.ts';
 import { StateGuard } from './state-guard.ts';
 
-/** How long a statement waits for a lock. It is longer than a commit may wait for a stand-by while it holds one. */
+/** How long a statement waits for a lock. It is longer than a commit may wait for a standby while it holds one. */
 const waitMs = 20_000;
 const idleMs = 20_000;
 const transactionMsMax = 600_000;

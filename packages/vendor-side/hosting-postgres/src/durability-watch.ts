@@ -1,7 +1,7 @@
 import type { Logger, Runtime } from '@lic/interfaces';
 import { type Database, durabilityWarnings } from '@lic/postgres';
 
-/** A stand-by may be added, or a setting changed, while the process runs. */
+/** A standby may be added, or a setting changed, while the process runs. */
 const checkEveryMs = 60_000;
 
 /** Logs each setting under which the database can lose a commit, once for as long as it lasts. */

@@ -11,7 +11,7 @@ const missing = {
 };
 const append = (index: number) => ({ kind: 'append', entries: entriesAt(index, 'x') }) as const;
 
-describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 'real servers'})`, () => {
+describe.skipIf(whyNoPostgres !== undefined)(`a standby (${whyNoPostgres ?? 'real servers'})`, () => {
   it('must have each confirm and change before it is answered, whatever the role or an administrator says', async () => {
     await using cluster = await PostgresCluster.start();
     const { primary } = cluster;
@@ -35,7 +35,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 're
 
     const attempt = () => Promise.allSettled([one.confirm(labels), one.store.write([one.change('c0', append(1))])]);
     expect(await attempt()).toMatchObject([{ reason: missing }, { reason: missing }]);
-    // Further attempts fail at once, and leave no commit behind. Reads go on.
+    // Further attempts fail immediately, and leave no commit behind. Reads go on.
     expect(await attempt()).toMatchObject([{ reason: missing }, { reason: missing }]);
     expect(await waiting()).toHaveLength(2);
     expect((await one.describe('c0')).lastIndex).toBe(0);

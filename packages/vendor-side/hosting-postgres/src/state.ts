@@ -60,7 +60,7 @@ export async function reportLoss(database: Database, epoch: StoreEpoch): Promise
 }
 
 export async function raiseLedgerVersion(database: Database, version: number): Promise<void> {
-  // The row is written in any case, since only a write waits until the stand-by has the version that it has found.
+  // The row is written in any case, since only a write waits until the standby has the version that it has found.
   await database.write(
     'update lic_hosting set ledger_version = greatest(ledger_version, $1::integer)',
     String(version),

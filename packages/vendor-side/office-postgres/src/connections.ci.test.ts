@@ -78,7 +78,7 @@ describePostgres(
 );
 
 describe.skipIf(whyNoPostgres !== undefined)(`a failover (${whyNoPostgres ?? 'real servers'})`, () => {
-  it('answers a change that writes nothing only once the stand-by has all that it has read', async () => {
+  it('answers a change that writes nothing only once the standby has all that it has read', async () => {
     await using cluster = await PostgresCluster.start();
     const standby = await cluster.addStandby();
     const store = await create(await cluster.createDatabase());

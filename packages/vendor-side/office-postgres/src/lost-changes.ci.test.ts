@@ -12,7 +12,7 @@ import { servedOffice } from './testing/served-office.ts';
 const whyNot = whyNoPostgres ?? whyNoPgBouncer;
 const lacking = unavailable('is missing changes that lic has already seen');
 
-/** A primary and its stand-by, with the empty database `office`. */
+/** A primary and its standby, with the empty database `office`. */
 async function pair({ isSynchronous }: { readonly isSynchronous: boolean }) {
   const cluster = await PostgresCluster.start();
   onTestFinished(() => cluster[Symbol.asyncDispose]());
@@ -23,14 +23,14 @@ async function pair({ isSynchronous }: { readonly isSynchronous: boolean }) {
     standby,
     directory: cluster.directory,
     url: await cluster.createDatabase('office'),
-    /** Stops the stand-by once it has all changes so far. */
+    /** Stops the standby once it has all changes so far. */
     async cutOffStandby(): Promise<void> {
       const position = await primary.sql('select pg_current_wal_lsn()');
       const hasIt = `select pg_last_wal_replay_lsn() >= '${position}'`;
       await until('the stand-by has caught up', async () => (await standby.sql(hasIt)) === 't');
       await standby.kill();
     },
-    /** Promotes the stand-by that was cut off. */
+    /** Promotes the standby that was cut off. */
     async failOver(): Promise<void> {
       await primary.kill();
       await standby.start();

@@ -42,7 +42,7 @@ export function selectNewestMarks(count: number): string {
  * Adds the mark of the caller's transaction, and resolves to its name.
  *
  * The mark has a second job. A repeated request writes nothing else, but may have read a commit that a restart has kept
- * from the stand-by. Only a transaction that has written waits for the stand-by.
+ * from the standby. Only a transaction that has written waits for the standby.
  */
 export async function leaveMark(database: Database): Promise<string> {
   const suffix = `-${database.timeline ?? 0}-${Buffer.from(runtime.random(8)).toString('hex')}`;

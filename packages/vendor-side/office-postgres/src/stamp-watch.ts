@@ -3,7 +3,7 @@ import type { Restore, RestoreState, RestoreWatch } from '@lic/vendor/store';
 
 /**
  * Identifies the office's table. A dump gets another table, a database from a template another database, and another
- * cluster another identifier. A stand-by keeps all three, and so does a backup of the cluster's files.
+ * cluster another identifier. A standby keeps all three, and so does a backup of the cluster's files.
  */
 export const stamp = `concat_ws(' ', (select system_identifier from pg_control_system()),
   (select oid from pg_database where datname = current_database()), 'lic_office'::regclass::oid)`;

@@ -7,7 +7,7 @@ import { servedOffice } from './testing/served-office.ts';
 const waits = `select pid from pg_stat_activity where wait_event = 'SyncRep'`;
 const missing = unavailable('a synchronous standby that is not connected');
 
-describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 'real servers'})`, () => {
+describe.skipIf(whyNoPostgres !== undefined)(`a standby (${whyNoPostgres ?? 'real servers'})`, () => {
   it('that is missing fails changes, but neither refreshes nor a start, and no backend is added', async () => {
     await using cluster = await PostgresCluster.start();
     const standby = await cluster.addStandby();

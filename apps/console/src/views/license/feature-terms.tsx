@@ -7,7 +7,7 @@ import { Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { Name } from '../../parts/texts.tsx';
 
-/** The signed licenses in force, which the servers have verified. Needs the role `viewer`. */
+/** The active signed licenses, which the servers have verified. Needs the role `viewer`. */
 export function useLicenseFiles(): Answer<readonly License[]> {
   return useAnswer(
     connection.status.value?.licenseHash ?? '',

@@ -31,7 +31,7 @@ const columns: readonly Column<License>[] = [
   { title: 'Longest validity', kind: 'prose', cell: validityOf },
 ];
 
-/** The license files in force, to be downloaded and removed. */
+/** The active license files, to be downloaded and removed. */
 export function LicenseFiles() {
   const removal = useTask<DryRun>();
   const download = useTask();

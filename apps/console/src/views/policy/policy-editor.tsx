@@ -14,7 +14,7 @@ import { PolicySyntax } from './policy-syntax.tsx';
 import { Issues, PolicyTrial } from './policy-trial.tsx';
 import { TextEditor } from './text-editor.tsx';
 
-/** The policy in force, to be edited, tried and applied. */
+/** The active policy, to be edited, tried and applied. */
 export function PolicyEditor() {
   // A policy may have megabytes, so it is loaded only when it has changed. The previous release does not report that.
   const revision = connection.status.value?.policyRevision;

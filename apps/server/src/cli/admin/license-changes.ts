@@ -83,7 +83,7 @@ async function previewAndChange(ask: Ask, wanted: Change, { dryRun, yes, json }:
   const isAtTerminal = json !== true && process.stdin.isTTY && process.stdout.isTTY;
   const loss = yes === true ? undefined : preview && lossToConfirm(preview, request.verb === 'reload' && !isAtTerminal);
   if (preview === undefined || loss === undefined) {
-    // A reload replaces whatever is in force, so it must not overtake a change that its preview has not seen.
+    // A reload replaces whatever is active, so it must not overtake a change that its preview has not seen.
     const guard = request.verb === 'reload' ? previewed : { yes: yes === true };
     const { message, result } = await ask({ ...request, ...guard });
     show(message, result);

@@ -46,7 +46,7 @@ export async function login(options: LoginOptions): Promise<number> {
     const addresses = [...new Set([server.address, ...known])];
     const earlier = await findSignIn(addresses);
     await saveSignIn({ secret, name, until, addresses });
-    // If this fails, the earlier sign-in expires by itself.
+    // If this fails, the earlier sign-in expires automatically.
     if (earlier !== undefined) await signOut([server], access, earlier).catch(() => {});
     const message = `${name} is signed in as ${role} until ${momentText(until)}.`;
     printAnswer({ message, result: { name, role, until } }, options, () => {});

@@ -108,7 +108,7 @@ async function directoryFigures(path: string): Promise<FigureSource> {
   const readEnd = async () => {
     let nowMs = 0;
     let policy: string | undefined;
-    // A time after all records selects the newest file, and what is in force at its start.
+    // A time after all records selects the newest file, and what is active at its start.
     await reader.replay({ span: { fromMs: Number.MAX_SAFE_INTEGER, toMs: Number.POSITIVE_INFINITY } }, (record) => {
       nowMs = Date.parse(record.at);
       if (record.kind === 'policy') policy = record.text;

@@ -13,7 +13,7 @@ import { refusingStrayLines } from './stray-lines.ts';
 
 /** Options of every command of `lic report`. */
 export interface SourceOptions extends AdminOptions {
-  /** The files of the license that was in force before the first record. */
+  /** The files of the license that was active before the first record. */
   readonly license?: readonly string[];
   /** Records without a verified signature are no error. */
   readonly allowUnsigned?: boolean;

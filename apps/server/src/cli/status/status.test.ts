@@ -50,7 +50,7 @@ function shownFor(servers: readonly Partial<ServerInReport>[], changes: Partial<
   return written.join('');
 }
 
-it('names the stand-bys that are still replaying their log', () => {
+it('names the standbys that are still replaying their log', () => {
   const text = shown(1_000_000, 0, 999_900);
   expect(text).toMatch(/^Catching up: server-1 \(rank 1\) is in control/);
   expect(text).toMatch(/server-2 +standby, catching up/);

@@ -326,7 +326,7 @@ function lapseText(report: StatusReport): string | undefined {
 }
 
 /**
- * Whether a standby lags too far behind to take over at once, because it is replaying its log or fetching missed
+ * Whether a standby lags too far behind to take over immediately, because it is replaying its log or fetching missed
  * entries.
  */
 function isCatchingUp({ state, lastApplied }: StatusReport['servers'][number], { servers }: StatusReport): boolean {

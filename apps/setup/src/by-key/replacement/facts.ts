@@ -28,7 +28,7 @@ export interface Sighting {
 /** The answers from a list of addresses. */
 export interface Survey {
   readonly sightings: readonly Sighting[];
-  /** The addresses that take connections, but have not answered. */
+  /** The addresses that accept connections, but have not answered. */
   readonly busy: readonly string[];
 }
 

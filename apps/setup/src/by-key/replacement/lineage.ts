@@ -42,7 +42,7 @@ export function canContinue(keys: readonly string[], history: History): boolean 
   return keys.length === history.servers.length && history.servers.some(({ key }) => keys.includes(key));
 }
 
-/** The keys of the last file that are not in force, in the order in which the vendor has brought them in. */
+/** The keys of the last file that are not active, in the order in which the vendor has brought them in. */
 export function pendingKeys(inForce: readonly string[], history: History): string[] {
   const byAge = new Set(keysOf(listsOf(history).flat()));
   return [...byAge].filter((key) => keysOf(history.servers).includes(key) && !inForce.includes(key));

@@ -32,7 +32,7 @@ export type Advice =
   | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }
   /** The other servers' configurations still have the address of the replaced server. */
   | { readonly kind: 'changeAddress'; readonly name: string; readonly address: string }
-  /** `isAdmitted`: the license in force names this machine, so nothing is left to confirm. */
+  /** `isAdmitted`: the active license names this machine, so nothing is left to confirm. */
   | { readonly kind: 'waitingToJoin'; readonly isAdmitted: boolean }
   /** Stop these servers, which would grant the same seats as the new ones. */
   | { readonly kind: 'stopOldServers'; readonly addresses: readonly string[] }

@@ -10,7 +10,10 @@ import { keysOf } from './lineage.ts';
 /** A server without a quorum gets this long to end an election, so that nobody is told to recover a healthy triad. */
 const electionMs = 2_000;
 
-/** Asks all addresses at once. The answers are not verified, so a license in them must be verified before its use. */
+/**
+ * Asks all addresses simultaneously. The answers are not verified, so a license in them must be verified before its
+ * use.
+ */
 export async function survey(addresses: readonly string[]): Promise<Survey> {
   const answers = await Promise.all(addresses.map(settledAnswerAt));
   return {

@@ -58,7 +58,7 @@ export class Network implements AsyncDisposable {
   readonly states: Record<Route, RouteState> = { direct: 'open', variable: 'open', option: 'open' };
   /** The route of each connection that the machine has opened. */
   readonly connections: Route[] = [];
-  /** If set, an open route accepts a connection at once, but waits for this before it reads. */
+  /** If set, an open route accepts a connection immediately, but waits for this before it reads. */
   delay: (() => Promise<unknown>) | undefined;
   readonly #listeners: Listener[] = [];
 

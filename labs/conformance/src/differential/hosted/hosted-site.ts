@@ -67,7 +67,7 @@ export class HostedSite implements AsyncDisposable {
     return site;
   }
 
-  /** Restarts the process, which then pulls each customer's sale at once instead of within ten minutes. */
+  /** Restarts the process, which then pulls each customer's sale immediately instead of within ten minutes. */
   async restart(): Promise<void> {
     await this.#hosting.stop();
     this.#hosting = await startHosting(this.#options);
@@ -79,7 +79,10 @@ export class HostedSite implements AsyncDisposable {
     return this.#listen();
   }
 
-  /** Gives up the old address at once. A fake can't finish a real move, so the reverse proxy makes the records of `own`. */
+  /**
+   * Gives up the old address immediately. A fake can't finish a real move, so the reverse proxy makes the records of
+   * `own`.
+   */
   async moveTo(place: Place): Promise<void> {
     if (this.place === 'own') return;
     this.place = place;

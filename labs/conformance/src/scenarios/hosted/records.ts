@@ -31,7 +31,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     const nextStart = await laptop.open(hosting);
     expectEqual('the activations', await nextStart.activations(), [activation]);
     const checkout = nextStart.checkout('compare');
-    // A wrong proof is reported at once, and not as the failure of the checkout.
+    // A wrong proof is reported immediately, and not as the failure of the checkout.
     checkout.catch(() => {});
     const { nonce, access } = await server.untilHeard('hello');
     expectEqual('the "access" of the hello', access, hosting.proofFor(nonce, server.certificateSha256));
@@ -86,7 +86,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     const fail = () => expectError(product.checkout('compare'), 'NO_SERVER');
     await product.timed(async () => {
       await fail();
-      expectThat(standBy.all('hello').length > 0, 'The stand-by has got no hello.');
+      expectThat(standBy.all('hello').length > 0, 'The standby has got no hello.');
     });
     // This call begins after the welcome, which names the other address.
     await fail();

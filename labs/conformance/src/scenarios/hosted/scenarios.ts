@@ -9,8 +9,8 @@ import { recordScenarios } from './records.ts';
 import { saleScenarios } from './sales.ts';
 
 const leftOut = [
-  // A hosted server has no stand-by.
-  'a stand-by relays for a client that cannot reach the server in control',
+  // A hosted server has no standby.
+  'a standby relays for a client that cannot reach the server in control',
   // The hosting process refuses the proof before any welcome, so sales.ts has a scenario in its place.
   'a proxy that ends TLS in front of real servers is refused',
 ];

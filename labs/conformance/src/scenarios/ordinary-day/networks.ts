@@ -17,16 +17,16 @@ function showLoginPage(socket: Socket): void {
 }
 
 /**
- * A call gets a hotel's page in place of the leader. The stand-by's connection stays open and quiet,
+ * A call gets a hotel's page in place of the leader. The standby's connection stays open and quiet,
  * as does one that a change of networks has ended.
  */
 async function moveToHotel(player: Player): Promise<void> {
   const leader = await player.fake({ features, welcome: { settings: { repeatAfterMs: 250, leaseMs: 60_000 } } });
   const standBy = await player.fake({ features, welcome: { state: 'standby' } });
   const gate = await player.gate(leader.address);
-  // The stand-by has no gate: a client that keeps only one connection must get this one during the second call.
+  // The standby has no gate: a client that keeps only one connection must get this one during the second call.
   const target = { addresses: [gate.address, standBy.address], vendorKeys: leader.vendorKeys };
-  // The stand-by answers first. The C client would count it as reached if its welcome came during the second call.
+  // The standby answers first. The C client would count it as reached if its welcome came during the second call.
   const releaseLeader = leader.holdBack();
   const { write } = standBy;
   standBy.write = (socket, text) => {
@@ -84,7 +84,7 @@ export const networkScenarios: readonly FakeScenario[] = [
     },
   },
   {
-    name: "ordinary day: a quiet connection to a stand-by does not hide a hotel's page",
+    name: "ordinary day: a quiet connection to a standby does not hide a hotel's page",
     isSlow: true,
     play: moveToHotel,
   },

@@ -40,8 +40,8 @@ class RemoteConnection implements Connection {
   }
 
   /**
-   * The other process reports how the connection ended. If a test closes both sides at once, the order to close may
-   * arrive after the other side's own close, which travels on another connection.
+   * The other process reports how the connection ended. If a test closes both sides simultaneously, the order to close
+   * may arrive after the other side's own close, which travels on another connection.
    */
   end(reason: CloseReason): void {
     const isAtOnce = this.#state === 'closed here' && reason.kind === 'orderly';

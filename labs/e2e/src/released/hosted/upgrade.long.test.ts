@@ -21,7 +21,7 @@ describePreviousRelease((released) => {
     const { vendor, postgres, processes, balancers } = cluster;
     const [first, second] = processes;
     if (first === undefined || second === undefined) throw new Error('A process is missing.');
-    // A balancer with a stand-by needs no names, which the commands could not look up.
+    // A balancer with a standby needs no names, which the commands could not look up.
     await vendor.writeCatalog(...balancers.map(({ port }) => `tls://127.0.0.1:${port}`));
     for (const process of processes) process.lic = released().lic;
     await cluster.serve();

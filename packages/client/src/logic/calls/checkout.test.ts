@@ -21,7 +21,7 @@ describe('a checkout', () => {
     expect(world.nowMs).toBeLessThan(10);
   });
 
-  test('follows the hint of a stand-by before the next address is due', () => {
+  test('follows the hint of a standby before the next address is due', () => {
     const world = new LogicWorld();
     world.triad.setLeader(3);
     const client = world.client();
@@ -205,7 +205,7 @@ describe('without a leader', () => {
     expect(client.sent).toEqual([]);
   });
 
-  test('a newly announced leader is used at once, without polling', () => {
+  test('a newly announced leader is used immediately, without polling', () => {
     const world = new LogicWorld();
     const client = world.client();
     const call = client.checkout();
@@ -235,7 +235,7 @@ describe('without a leader', () => {
   });
 
   test.each(['SERVER_NOT_TRUSTED', 'PROTOCOL_UNSUPPORTED', 'CRYPTO_UNSUPPORTED', 'ADDRESS_INVALID'])(
-    'a permanent error fails it at once: %s at every server',
+    'a permanent error fails it immediately: %s at every server',
     (code) => {
       const world = serving();
       const client = world.client();
@@ -301,7 +301,7 @@ describe('a session that holds nothing', () => {
     expect(client.sent.map(({ message }) => message.t)).toEqual(['checkout', 'checkin', 'checkout']);
   });
 
-  test('is replaced at once for waiting calls if its first request was denied', () => {
+  test('is replaced immediately for waiting calls if its first request was denied', () => {
     const world = serving();
     const client = world.client();
     const [denied, other] = [client.checkout({ feature: 'nothing' }), client.checkout()] as const;

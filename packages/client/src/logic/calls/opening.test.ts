@@ -36,7 +36,7 @@ describe('before checkouts open', () => {
     expect(world.triad.received.get('checkout')).toBeLessThan(25);
   });
 
-  test.each([0, 5_000])('a checkout whose wait of %i ms ends earlier is denied at once', (waitMs) => {
+  test.each([0, 5_000])('a checkout whose wait of %i ms ends earlier is denied immediately', (waitMs) => {
     const { world, client } = unopened();
     const call = client.checkout({ waitMs });
     world.run(50);

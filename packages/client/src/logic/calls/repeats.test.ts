@@ -118,7 +118,7 @@ describe('exactly once', () => {
     expect(calls.map((call) => client.outcomes.get(call)?.kind)).toEqual(['granted', 'granted', 'granted']);
   });
 
-  test('a late repeat of the first request does not supersede the session for good', () => {
+  test('a late repeat of the first request does not supersede the session permanently', () => {
     const world = serving();
     const client = world.client();
     world.commitMs = 1_200;
@@ -161,7 +161,7 @@ describe('exactly once', () => {
     expect(client.hungUp).toEqual([{ link: expect.anything(), isOrderly: false }]);
   });
 
-  test('a late repeat of a resume does not supersede the session for good', () => {
+  test('a late repeat of a resume does not supersede the session permanently', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -336,7 +336,7 @@ describe('an answer from before the newest binding', () => {
     world.run(10);
     const [old] = [...client.links.keys()];
     const { id } = (client.sent.at(-1) as { readonly message: unknown }).message as { readonly id: number };
-    // The session resumes through a stand-by, which leaves the old connection open, and the request goes again.
+    // The session resumes through a standby, which leaves the old connection open, and the request goes again.
     world.triad.keepsPending = false;
     world.triad.setLeader(2);
     client.refuses.set(2, 'DIAL_TIMEOUT');
@@ -378,7 +378,7 @@ describe('bounds', () => {
     expect(new Set(clients.map(({ dialledMs }) => dialledMs.at(-1))).size).toBe(clients.length);
   });
 
-  test('a busy server is asked again at intervals, not at once', () => {
+  test('a busy server is asked again at intervals, not immediately', () => {
     const world = serving();
     const client = world.client();
     client.hold();

@@ -90,7 +90,7 @@ export function notCoveredFailure({ reason, message }: NotCovered, feature: stri
 }
 
 /**
- * Checks the held grants against the license that the session's server has in force. A renewal lets them last longer.
+ * Checks the held grants against the license that the session's server has in effect. A renewal lets them last longer.
  * Ends and returns the grants whose license has expired, and those that the license of another triad's server does not
  * cover.
  */

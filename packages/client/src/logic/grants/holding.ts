@@ -63,7 +63,7 @@ export interface Holding {
  * - `holding`: the seats are held.
  * - `reconnecting`: the client is looking for a server. The seats are held while {@link Grant.holds} is true.
  * - `lost`: the lease has expired, so another client may have the seats. The grant may still resume.
- * - `ended`: the grant has ended for good.
+ * - `ended`: the grant has ended permanently.
  */
 export type GrantState = 'holding' | 'reconnecting' | 'lost' | 'ended';
 

@@ -62,7 +62,7 @@ export class Holdings {
     return this.#confirmedMs;
   }
 
-  /** The shortest lease, with the extension in force. Undefined without grants. */
+  /** The shortest lease, with the active extension. Undefined without grants. */
   get lease(): Lease | undefined {
     if (this.#active.size === 0) return undefined;
     const extensionMs = this.#extendedMs > this.#confirmedMs ? this.#extendedMs - this.#confirmedMs : 0;
@@ -170,7 +170,7 @@ export class Holdings {
     holding.activeMs = monotonicMs;
   }
 
-  /** Ends a grant for good, and emits `ended`. */
+  /** Ends a grant permanently, and emits `ended`. */
   end(holding: Holding, code: EndReason, note?: string): void {
     if (holding.end !== null) return;
     holding.end = note === undefined ? { code } : { code, note };
@@ -232,7 +232,7 @@ export class Holdings {
     const isNewSkew = this.hasUnseenSkew(clocks);
     if (isNewSkew) {
       this.#skewedSinceMs = clocks.monotonicMs;
-      // The monotonic clock may have stood still while the machine slept.
+      // The monotonic clock may have been stalled while the machine slept.
       this.#extendedMs = -Infinity;
       this.reconnecting();
     }

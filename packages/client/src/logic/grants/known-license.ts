@@ -40,7 +40,7 @@ export class KnownLicense {
   }
 }
 
-/** The licenses that name a server, starting with the license in force. Empty for a client that trusts any server. */
+/** The licenses that name a server, starting with the active license. Empty for a client that trusts any server. */
 export type KnownLicenses = readonly KnownLicense[];
 
 /** A claim that `license` covers. */
@@ -50,7 +50,7 @@ export interface Licensed {
 }
 
 /**
- * A license that covers the claim, or else the reason why the license in force does not. An earlier license counts
+ * A license that covers the claim, or else the reason why the active license does not. An earlier license counts
  * because a grant may be older than a reload; this is safe, because that license names the server, which could present
  * it anyway. The first license with the terms that `fits` expects is preferred. Undefined without licenses.
  */

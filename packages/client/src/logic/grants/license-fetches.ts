@@ -83,7 +83,8 @@ function isGranting(message: ServerMessage): message is GrantingMessage {
 }
 
 /**
- * Marks the license that the answer names as in force. Returns false if it names none that is verified for this server.
+ * Marks the license that the answer names as in effect. Returns false if it names none that is verified for this
+ * server.
  */
 function putNamedFirst(link: ServerLink, { licenseHash }: GrantingMessage): boolean {
   const { licenses } = link;

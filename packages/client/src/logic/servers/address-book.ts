@@ -231,7 +231,7 @@ export class AddressBook {
     return endpoint?.dialledMs ?? Infinity;
   }
 
-  /** Dials this server at once, unless the last two dials failed. */
+  /** Dials this server immediately, unless the last two dials failed. */
   dialSoon(key: string, nowMs: number): void {
     for (const endpoint of this.#endpoints) {
       if (endpoint.key !== key || endpoint.failures > 1) continue;

@@ -109,7 +109,9 @@ export class Dials {
     return endpoint;
   }
 
-  /** Dials again at once where no machine has accepted a dial for `afterMs`, and soon where one has, but is silent. */
+  /**
+   * Dials again immediately where no machine has accepted a dial for `afterMs`, and soon where one has, but is silent.
+   */
   replaceSwallowed(nowMs: number, afterMs: number): void {
     this.#second.resetBackoff(this.isAnyAccepted);
     for (const [link, endpoint] of [...this.#pending.entries()]) {

@@ -153,7 +153,7 @@ describe('when the leader is lost', () => {
     expect(world.triad.ledger.summary()).toMatchObject({ queued: 0, grants: 0 });
   });
 
-  test('a checkin stops holding at once, and is retried until it succeeds', () => {
+  test('a checkin stops holding immediately, and is retried until it succeeds', () => {
     const world = serving();
     const client = world.client();
     const grant = client.hold();
@@ -261,13 +261,13 @@ describe('server discovery', () => {
     expect(client.outcomes.get(call)?.kind).toBe('granted');
   });
 
-  test('a leader that can not be reached is asked through a stand-by', () => {
+  test('a leader that can not be reached is asked through a standby', () => {
     const world = serving();
     world.triad.relays = true;
     const client = world.client();
     client.refuses.set(1, 'DIAL_TIMEOUT');
     const grant = client.hold();
-    // The first stand-by is dialled after 50 ms, and asked to relay once the leader has had 250 ms more.
+    // The first standby is dialled after 50 ms, and asked to relay once the leader has had 250 ms more.
     expect(world.nowMs).toBeLessThan(320);
     expect(client.openLinks().every(({ rank }) => rank !== 1)).toBe(true);
     world.run(30_000);
@@ -278,7 +278,7 @@ describe('server discovery', () => {
     expect(eventTypes(grant)).toEqual(['reconnecting', 'resumed']);
   });
 
-  test('a leader that does not respond after a new dial is reached through a stand-by', () => {
+  test('a leader that does not respond after a new dial is reached through a standby', () => {
     const world = serving();
     world.triad.relays = true;
     const client = world.client();
@@ -291,7 +291,7 @@ describe('server discovery', () => {
     expect(client.openLinks().map(({ rank }) => rank)).toContain(2);
   });
 
-  test('a stand-by that ends a relay is dropped, and used again once it relays', () => {
+  test('a standby that ends a relay is dropped, and used again once it relays', () => {
     const world = serving();
     world.triad.relays = true;
     const client = world.client();
@@ -305,7 +305,7 @@ describe('server discovery', () => {
     expect(eventTypes(grant)).toEqual(['reconnecting', 'resumed']);
   });
 
-  test('a stand-by that does not relay is not asked to', () => {
+  test('a standby that does not relay is not asked to', () => {
     const world = serving();
     const client = world.client();
     client.refuses.set(1, 'DIAL_TIMEOUT');

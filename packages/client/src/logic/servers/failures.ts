@@ -27,14 +27,14 @@ export function permanentFailure(links: ServerLinks): ClientFailure | undefined 
 
 /**
  * Why no leader answered, with the state of each server that answers. Hosted seats have no quorum that a user could
- * know of or restore, so they are only out of reach.
+ * know of or restore, so they are only unreachable.
  */
 export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: ServersKind): ClientFailure {
   const permanent = permanentFailure(links);
   if (permanent !== undefined) return permanent;
   const within = ` within ${secondsText(waitedMs)}`;
   const servers = links.all();
-  // Stand-bys owe no answer, so nothing shows that a change of networks has ended their connections too.
+  // Standbys owe no answer, so nothing shows that a change of networks has ended their connections too.
   const hasSilentLeader = servers.some(({ isStale, state }) => isStale && state === 'in-control');
   const isCutOff = servers.every(({ isStale, state }) => isStale || (hasSilentLeader && state === 'standby'));
   if (kind === 'hosted' || isCutOff) return noServerFailure(links, within, links.stalled());

@@ -29,7 +29,7 @@ test('a first server that refuses, or has a bad address, delays the search only 
   expect(world.nowMs).toBeLessThan(12);
 });
 
-test('a lost leader is not waited for: the others are dialled at once', () => {
+test('a lost leader is not waited for: the others are dialled immediately', () => {
   const { world, client } = reached(1, [1, 1, 1]);
   client.hold();
   const lostMs = world.nowMs + 1;
@@ -53,13 +53,13 @@ test.each([
   expect(new Set(client.dialled.slice(before)).size).toBe(dials);
 });
 
-test('a leader whose packets are dropped is asked through a stand-by 250 ms after it was dialled', () => {
+test('a leader whose packets are dropped is asked through a standby 250 ms after it was dialled', () => {
   const { world, client } = reached(1, [neverMs, 1, 1]);
   client.hold();
   expect(world.nowMs).toBeLessThan(260);
 });
 
-test('the nearer stand-by relays; a drained or alarmed one only as a last resort', () => {
+test('the nearer standby relays; a drained or alarmed one only as a last resort', () => {
   const relaying = (latenciesMs: readonly [number, number, number], avoided?: number): number | undefined => {
     const { world, client } = reached(1, latenciesMs);
     if (avoided !== undefined) world.triad.server(avoided).isAvoided = true;

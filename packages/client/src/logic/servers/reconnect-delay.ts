@@ -3,7 +3,7 @@ import type { Lease } from '../grants/holdings.ts';
 
 /** The longest delay as a fraction of the lease, since the seats have to be confirmed in time. */
 const delayFractionMax = 1 / 4;
-/** A client with less than this fraction of its lease left reconnects at once. */
+/** A client with less than this fraction of its lease left reconnects immediately. */
 const leftFractionMin = 1 / 2;
 /**
  * The longest wait for a server that has accepted the connection, as a fraction of the lease. The remainder leaves time

@@ -131,7 +131,7 @@ export class ServerLinks {
   }
 
   /**
-   * The best stand-by that can relay: it names a leader that could not be reached for `afterMs`
+   * The best standby that can relay: it names a leader that could not be reached for `afterMs`
    * (guarantee F5 Relay).
    */
   relay(nowMs: number, afterMs: number): ServerLink | undefined {
@@ -312,7 +312,7 @@ export class ServerLinks {
     this.hint(control, nowMs);
   }
 
-  /** Dials the named server at once. It is verified like any other. */
+  /** Dials the named server immediately. It is verified like any other. */
   hint(control: ControlHint | null, nowMs: number): void {
     if (control === null) return;
     this.#addresses.learn([control]);
@@ -352,7 +352,7 @@ export class ServerLinks {
       if (isStale && !hasBindingOut && server.key === link.server.key) this.#hangUp(id, false);
   }
 
-  /** Drops a connection that may be dead, and dials its server again at once. */
+  /** Drops a connection that may be dead, and dials its server again immediately. */
   redial(id: LinkId, nowMs: number): void {
     const endpoint = this.#addresses.of(id);
     this.#hangUp(id, false);

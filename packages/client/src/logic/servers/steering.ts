@@ -103,7 +103,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
 /**
  * Decides which servers to dial and where to bind the session (guarantee F4 Finding control). The
  * leader with the highest term wins. An unresponsive server is kept until another server answers. If the leader is
- * unreachable, a stand-by may relay. In the steady state there is one connection.
+ * unreachable, a standby may relay. In the steady state there is one connection.
  */
 export function steer(view: SteeringView, nowMs: number): void {
   const { links, isNeeded, reconnectDelay } = view;
@@ -207,7 +207,7 @@ function bindBest(view: SteeringView, nowMs: number): void {
     // A server that keeps postponing the first request is redialled again and again. Its connections must not pile up.
     if (session.binding?.isOpening === true && !view.hasSessionless) links.dropReplacedBy(current);
     links.goStale(target.link, nowMs);
-    // A stand-by may be better now.
+    // A standby may be better now.
     bindBest(view, nowMs);
     return;
   }

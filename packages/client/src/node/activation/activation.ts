@@ -33,7 +33,7 @@ export interface Activation {
 export interface ActivationCalls {
   /**
    * Activates a license key on this machine, and saves the license for later checkouts. The machine takes one of the
-   * key's places; activating it again takes no further place. The client then refreshes the license by itself.
+   * key's places; activating it again takes no further place. The client then refreshes the license automatically.
    * A key for hosted seats works on any number of machines, whose checkouts then share those seats.
    *
    * @throws The vendor's refusal, such as `LICENSE_KEY_INVALID`, `LICENSE_KEY_UNKNOWN`, `NO_PLACES` or `SALE_ENDED`;
@@ -55,7 +55,7 @@ export interface ActivationCalls {
   /** Lists this machine's activations of all the vendor's products, sorted by license id. It needs no network. */
   activations(): Promise<readonly Activation[]>;
   /**
-   * Fetches a new license file for each activation at once, for example after a renewal. If one is refreshed, the
+   * Fetches a new license file for each activation immediately, for example after a renewal. If one is refreshed, the
    * vendor's final refusal of another, as after a refund, is only that one's `problem`.
    *
    * @throws `NOT_ACTIVATED` if this machine has no activation.

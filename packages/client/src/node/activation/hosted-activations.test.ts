@@ -93,7 +93,7 @@ test('a replaced key is the problem of its activation, until the new one is type
   expect(await presentRecord(choice!, undefined)).toMatchObject({ token: 'token-2' });
 });
 
-test('only one of the processes that claim a request at once gets it', async () => {
+test('only one of the processes that claim a request simultaneously gets it', async () => {
   const { activation, directory } = await desk();
   const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation };
   const machine = { directories: [directory, testDirectory()], identity: thisMachine.identity() };

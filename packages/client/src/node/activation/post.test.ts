@@ -77,7 +77,7 @@ test.for<[string, Answer, string]>([
   ['a redirect', status(302, { Location: '/login' }), 'ACTIVATION_UNAVAILABLE'],
   ['a refusal', status(503, {}, '{"error":{"code":"NEEDS_CLERK","message":"No."}}'), 'NEEDS_CLERK'],
   ['a Retry-After beyond its time', status(503, { 'Retry-After': '11' }), 'ACTIVATION_UNAVAILABLE'],
-])('a request fails at once after %s', async ([, answer, code]) => {
+])('a request fails immediately after %s', async ([, answer, code]) => {
   const { ask, pauses } = await service([answer]);
   expect(await ask().catch(errorCode)).toBe(code);
   expect(pauses).toEqual([]);

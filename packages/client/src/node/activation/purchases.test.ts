@@ -96,7 +96,7 @@ test("a checkout that is cancelled on its way through the sources rejects with t
   const { client } = await desktop({ ...silentLogger, debug });
   const cancel = new AbortController();
   const reason = new Error('The user has closed the dialog.');
-  // The call's first check of the signal passes, and the cancellation follows at once.
+  // The call's first check of the signal passes, and the cancellation follows immediately.
   vi.spyOn(cancel.signal, 'throwIfAborted').mockImplementationOnce(() => cancel.abort(reason));
   await expect(client.checkout('compare', { signal: cancel.signal })).rejects.toBe(reason);
   // The client replaces any error of a cancelled call, so only its log shows what the sources have thrown.

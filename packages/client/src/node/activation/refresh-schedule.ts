@@ -48,7 +48,7 @@ interface Flight {
   readonly done: Promise<void>;
 }
 
-/** Decides when a client refreshes by itself, and which calls wait for that. */
+/** Decides when a client refreshes automatically, and which calls wait for that. */
 export class RefreshSchedule {
   readonly #parts: ScheduleParts;
   readonly #flights = new Map<string, Flight>();

@@ -116,7 +116,7 @@ test("an option's proxy is the only way, except to loopback", async () => {
 test.each([
   ['', 'If this network requires a proxy, set HTTPS_PROXY.'],
   ['https://ann:secret@gate.example.test', 'HTTPS_PROXY is ignored: only http:// proxies are supported.'],
-])('with HTTPS_PROXY=%s, an address that is out of reach gets advice', async (value, advice) => {
+])('with HTTPS_PROXY=%s, an address that is unreachable gets advice', async (value, advice) => {
   const { states, ways, dial } = await network(value);
   states.direct = 'closed';
   await expect(dial()).rejects.toThrow();

@@ -57,7 +57,7 @@ export class Lenders {
   }
 
   /**
-   * Borrows from one client's servers. If the lender of the store's old borrow is out of reach, it resolves to that
+   * Borrows from one client's servers. If the lender of the store's old borrow is unreachable, it resolves to that
    * error, which is no failure of these servers.
    */
   async borrowAt(client: ProductClient, feature: string, options: BorrowOptions): Promise<NewBorrow | LicError> {
@@ -84,7 +84,7 @@ export class Lenders {
     }
     const missed = failures.find((failure) => this.#mayBeLender(failure));
     const isAnswered = failures.length < sources.length;
-    // A request that got no token may have no lender, and must not block the store for good.
+    // A request that got no token may have no lender, and must not block the store forever.
     if (isAnswered && (missed === undefined || server === undefined)) return;
     const [, error] = missed ?? failures[0]!;
     this.#misses.add(error);

@@ -14,7 +14,7 @@ type Append = (line: string) => void;
 /** The open logs that are not regular files. They stay open, since a pipe's reader would take a close for the end. */
 const streams = new Map<string, Append>();
 
-/** Adds the log that `LIC_LOG` names to the product's logger. Lines that can't be written at once are dropped. */
+/** Adds the log that `LIC_LOG` names to the product's logger. Lines that can't be written immediately are dropped. */
 export function withDiagnosticLog(logger: Logger, runtime: Runtime): Logger {
   const name = process.env['LIC_LOG'];
   if (!name) return logger;

@@ -35,7 +35,7 @@ describe('thesis 3.10, leadership transfer', () => {
     expect(net.at('b').commands).toEqual(['x', 'y']);
   });
 
-  it('3. TimeoutNow: the target campaigns at once, without a pre-vote, and is not refused because of a recent message from the leader', () => {
+  it('3. TimeoutNow: the target campaigns immediately, without a pre-vote, and is not refused because of a recent message from the leader', () => {
     const net = elected();
     net.at('a').transfer('b');
     expect(net.deliver({ type: 'timeoutNow' })).toBe(1);

@@ -16,7 +16,7 @@ const isTaken = (server: CoreHarness, members: readonly MemberLike[]) => {
 };
 
 describe('thesis 4.1, single-server membership changes', () => {
-  it('a configuration is in force on each server as soon as it is added to its log', () => {
+  it('a configuration is active on each server as soon as it is added to its log', () => {
     const net = elected();
     expect(isTaken(net.at('a'), ['a', 'b'])).toBe(true);
     expect(membersOf(net.at('a'))).toEqual(['a', 'b']);
@@ -26,7 +26,7 @@ describe('thesis 4.1, single-server membership changes', () => {
     expect(net.at('b').state.commit).toBe(1);
   });
 
-  it('where the entry is removed again, the configuration before it is in force again', () => {
+  it('where the entry is removed again, the configuration before it is active again', () => {
     const net = elected();
     net.isolate('a');
     net.at('a').changeMembers(['a', 'b']);
@@ -58,7 +58,7 @@ describe('thesis 4.1, single-server membership changes', () => {
     expect(isTaken(net.at('a'), ['a'])).toBe(false);
   });
 
-  it('the leader decides by the new configuration at once: a server that is removed is not asked', () => {
+  it('the leader decides by the new configuration immediately: a server that is removed is not asked', () => {
     const net = elected({ members: ['a', 'b', 'c', 'd'] });
     net.isolate('d');
     net.isolate('c');

@@ -118,7 +118,7 @@ describe('reclaim', () => {
     });
   });
 
-  it('ends queue entries after the hold of their feature', () => {
+  it('ends queue entries after the reclaim timeout of their feature', () => {
     const { fixture, a } = begin();
     const holder = fixture.client('holder');
     holder.take('short', { count: 3 });
@@ -131,7 +131,7 @@ describe('reclaim', () => {
     expect(a.resume('r1')).toMatchObject({ queue: [], ended: [] });
   });
 
-  it('ends a session without grants by the hold of the default lease', () => {
+  it('ends a session without grants by the reclaim timeout of the default lease', () => {
     const { fixture, a } = begin();
     a.checkin(a.take('short'));
     expect(fixture.run({ kind: 'reclaim', session: a.session, silentMs: 61_599 }).events).toEqual([]);
@@ -140,7 +140,7 @@ describe('reclaim', () => {
 });
 
 describe('disconnect', () => {
-  it('ends at once only the grants that the license reclaims on disconnect', () => {
+  it('ends immediately only the grants that the license reclaims on disconnect', () => {
     const { fixture, a } = begin();
     const [kept, loose] = [a.take('compare'), a.take('loose')];
     expect(fixture.reply({ kind: 'disconnect', session: a.session, epoch: 2 })).toMatchObject({ code: 'SUPERSEDED' });

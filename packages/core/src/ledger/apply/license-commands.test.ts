@@ -20,7 +20,7 @@ function install(fixture: LedgerFixture, features: readonly TestFeature[], chang
 }
 
 describe('install', () => {
-  it('puts another license in force', () => {
+  it('puts another license into effect', () => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
     const { reply, events } = install(fixture, [{ name: 'merge', count: 2 }], { licensee: 'Somebody' });
     expect(reply).toEqual({ kind: 'ok' });
@@ -125,7 +125,7 @@ describe('install', () => {
       'ONE_SERVER_AT_A_TIME',
     ],
     ['nonsense', { features: [] }, 'LICENSE_INVALID'],
-  ])('refuses %s and leaves the license in force', (_what, changes, code) => {
+  ])('refuses %s and keeps the active license', (_what, changes, code) => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1 }], {
       license: licenseText([{ name: 'compare', count: 1 }], { servers: [server(0, serverKeys[0])] }),
     });

@@ -59,7 +59,7 @@ export function applyInitialize(state: LedgerState, command: InitializeCommand):
 }
 
 /**
- * Replaces the license in force. No client loses a grant at once: grants that no licensed version serves become
+ * Replaces the active license. No client loses a grant immediately: grants that no licensed version serves become
  * *ending*.
  */
 export function applyInstall(state: LedgerState, command: InstallCommand): LedgerReply {

@@ -16,7 +16,7 @@ function withGrants(count: number) {
   return { fixture, client };
 }
 
-it("counts a policy's seats in the steps of prepare, without a borrow that ends before the policy is in force", async () => {
+it("counts a policy's seats in the steps of prepare, without a borrow that ends before the policy is active", async () => {
   const { fixture, client } = withGrants(100);
   expect(client.borrow('cad').kind).toBe('borrowed');
   let steps = 0;

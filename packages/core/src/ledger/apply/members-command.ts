@@ -66,7 +66,7 @@ function storedForm({ user, through, isDisabled }: DirectoryMember): DirectoryMe
 
 function refusalOf({ directory }: LedgerState, name: string, changes: Changes): LedgerReply | undefined {
   const members = directory.byName.get(name)?.members;
-  // The groups of the next policy are stored while those of the policy in force are still needed.
+  // The groups of the next policy are stored while those of the active policy are still needed.
   if (members === undefined && directory.byName.size >= 2 * policyLimits.directoryGroupsMax)
     return rejected('TOO_MANY_MEMBERS', 'Too many directory groups are stored. Apply the policy in force again.');
   let added = 0;

@@ -106,7 +106,7 @@ describe('the removal of a name', () => {
     expect(ledger.summary().queued).toBe(0);
   });
 
-  it('ends all keys that the name has had for good, while checkins and returns work', () => {
+  it('ends all keys that the name has had permanently, while checkins and returns work', () => {
     const { fixture, ledger, ann, grant } = annWaits();
     const borrow = sessionId('trip');
     ann.borrow('view', { ...asAnn, borrow });

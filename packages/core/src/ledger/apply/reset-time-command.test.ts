@@ -42,7 +42,7 @@ describe('a reset of license time', () => {
     expect(fixture.ledger.hash()).toBe(hash);
   });
 
-  it('takes back no time for which the servers ran, also while license time stood still', () => {
+  it('takes back no time for which the servers ran, also while license time was stalled', () => {
     const fixture = justIssued();
     fixture.pass(10 * dayMs);
     fixture.step(stepMs, 'accepted');

@@ -89,7 +89,7 @@ describe('exactly once (I5)', () => {
     expect(beyond).toMatchObject({ code: 'REFUSED', message: expect.stringContaining('awaited') });
   });
 
-  it('drops only those results, however far the client advances at once', () => {
+  it('drops only those results, however far the client advances in one step', () => {
     const fixture = fixtureOf(9);
     const a = fixture.client('a');
     for (let i = 1; i <= 6; i++) a.take('compare');

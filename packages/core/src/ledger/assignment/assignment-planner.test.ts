@@ -192,7 +192,7 @@ describe('the policy', () => {
     expect(site.next()).toEqual(['ann']);
   });
 
-  it('lets a user have all seats up to a limit at once, and no more', () => {
+  it('lets a user have all seats up to a limit simultaneously, and no more', () => {
     const site = new Site([cad(4)], [{ kind: 'max', feature: 'cad', by: 'user', name: 'ann', count: 2 }]);
     for (const name of ['ann1', 'ann2']) site.wait(name);
     const third = site.fixture.client('ann3', { user: 'ann' });

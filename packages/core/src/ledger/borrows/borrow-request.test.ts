@@ -57,7 +57,7 @@ describe('borrowed seats', () => {
     expect(borrow(fixture, 'ann', { host: 'other' })).toMatchObject({ kind: 'refused', code: 'REFUSED' });
   });
 
-  it('are free at once when they are returned, and go to the queue', () => {
+  it('are free immediately when they are returned, and go to the queue', () => {
     const fixture = new LedgerFixture([{ name: 'compare', count: 1, borrow: compare.borrow! }]);
     borrow(fixture, 'ann');
     fixture.client('bob').checkout('compare', { waitMs: 5000 });

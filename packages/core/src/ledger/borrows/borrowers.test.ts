@@ -64,7 +64,7 @@ describe('who may borrow', () => {
     expect(copy.explainPolicy('compare', eve)).toMatchObject({ allowed: true, borrowBarredBy: { line: 5 } });
   });
 
-  it('is not in force before all servers know it', () => {
+  it('is not active before all servers know it', () => {
     const fixture = new LedgerFixture(features, { ledgerVersion: borrowersVersion - 1 });
     expect(fixture.reply(withoutEve)).toMatchObject({ code: 'LEDGER_VERSION' });
     expect(borrow(fixture, 'eve', 'compare')).toBe('borrowed');

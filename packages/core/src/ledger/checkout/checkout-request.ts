@@ -94,7 +94,9 @@ function denied(state: LedgerState, session: Session, command: CheckoutCommand, 
   return { kind: 'denied', epoch: session.epoch, denial };
 }
 
-/** Drops the fields of a checkout that servers of the ledger version in force ignore, so that all servers decide alike. */
+/**
+ * Drops the fields of a checkout that servers of the active ledger version ignore, so that all servers decide alike.
+ */
 export function withFieldsInForce(state: LedgerState, command: CheckoutCommand): CheckoutCommand {
   const isPlain = command.booking === undefined && command.book === undefined;
   if (state.version >= bookingsVersion && (isPlain || command.booking !== undefined)) return command;

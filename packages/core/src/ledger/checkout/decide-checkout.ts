@@ -51,9 +51,9 @@ interface Candidates {
   readonly claim: Claim & { readonly feature: string };
   /** The sources that the client may use, now or in a later period. */
   readonly allowed: readonly Source[];
-  /** The allowed sources that are in force now. */
+  /** The allowed sources that are active now. */
   readonly inForce: readonly Source[];
-  /** The sources in force in which the claim exceeds no `max` rule. */
+  /** The active sources in which the claim exceeds no `max` rule. */
   readonly usable: readonly Source[];
   /** The usable sources from which the claim may take free seats without passing a queue. */
   readonly open: readonly Source[];

@@ -43,7 +43,7 @@ export type FullDecision =
   | Exclude<Decision, { kind: 'take' }>;
 
 /**
- * Decides a checkout that is run for the first time, by the ledger version in force. Each feature is decided as if the
+ * Decides a checkout that is run for the first time, by the active ledger version. Each feature is decided as if the
  * features before it had been taken: one seat of a suite may serve several, and no token is spent twice. Changes
  * nothing.
  */

@@ -37,7 +37,7 @@ export const licenses = {
 
 /** Commands that an administrator causes. */
 export const adminCommandFields = {
-  /** A reload: replaces the whole set of licenses in force. A license that the command leaves out is unloaded. */
+  /** A reload: replaces the whole set of active licenses. A license that the command leaves out is unloaded. */
   install: {
     ...licenses,
     /**
@@ -52,7 +52,7 @@ export const adminCommandFields = {
     precedesRecovery: optional(boolean),
   },
 
-  /** Replaces the policy in force, on all servers at this index. From ledger version 5 on. */
+  /** Replaces the active policy, on all servers at this index. From ledger version 5 on. */
   policy: {
     /** The file's text, for display. */
     text: text(ledgerLimits.smallPolicyCharsMax),

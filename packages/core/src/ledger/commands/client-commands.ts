@@ -123,7 +123,7 @@ export const clientCommandFields = {
      * 5 on; not to be proposed before.
      */
     more: optional(list(object(item), ledgerLimits.featuresPerCheckoutMax - 1)),
-    /** How long the checkout may wait in the queue; absent or 0: denied at once if the pool is full. */
+    /** How long the checkout may wait in the queue; absent or 0: denied immediately if the pool is full. */
     waitMs: optional(number),
     /** SHA-256 (hex) of a booking's key: seats are drawn from that booking if it has them. From ledger version 11 on. */
     booking: optional(hash),

@@ -20,15 +20,15 @@ export const settings = {
   borrowMarginMs: optional(ms),
 };
 
-/** Commands that the leader proposes by itself. */
+/** Commands that the leader proposes automatically. */
 export const leaderCommandFields = {
   /** The first entry of a triad's log. */
   open: {
     ...licenses,
     settings: object(settings),
-    /** All servers were started with `--new`: no client can hold seats from before, so checkouts open at once. */
+    /** All servers were started with `--new`: no client can hold seats from before, so checkouts open immediately. */
     isNew: boolean,
-    /** The ledger rules in force from here on. */
+    /** The active ledger rules from here on. */
     ledgerVersion: countable,
   },
 
@@ -119,7 +119,7 @@ export const leaderCommandFields = {
    */
   prolongWait: { settings: object(settings) },
 
-  /** Raises the ledger version in force. A server that doesn't know it refuses to apply. */
+  /** Raises the active ledger version. A server that doesn't know it refuses to apply. */
   raiseVersion: { ledgerVersion: countable },
 
   /**

@@ -5,7 +5,7 @@ export interface LedgerVersionRange {
 }
 
 /**
- * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
+ * The ledger versions that this code knows. The active version is in the log (guarantee M8 Ledger
  * versions).
  */
 export const ledgerVersions = { min: 1, max: 16, current: 16 } as const satisfies LedgerVersionRange & {
@@ -67,7 +67,7 @@ export const loweredDrawsVersion = 12;
 export const movedSeatsVersion = 12;
 /** A recovery ends all sign-ins, and its sessions continue from epochs and sequence numbers that its log lacks. */
 export const lostEntriesVersion = 12;
-/** The ledger remembers the hashes of the licenses that were in force. */
+/** The ledger remembers the hashes of the licenses that were active. */
 export const formerLicensesVersion = 12;
 /** Policies may set `patterns` and `domains`, and the exclusion of a user holds under any domain. */
 export const nameMatchingVersion = 12;
@@ -132,7 +132,7 @@ export const policyPartsVersion = 16;
 /** The limits on personal keys are those that a large customer needs. */
 export const manyKeysVersion = 16;
 
-/** These versions were never in force on a released server. */
+/** These versions were never active on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];
 
 export function knowsVersion({ min, max }: LedgerVersionRange, version: number): boolean {

@@ -32,7 +32,7 @@ export interface UserHoldings {
   readonly namedSeats: readonly NamedSeatView[];
 }
 
-/** The ledger's views of personal keys. Names are compared as the policy in force compares them. */
+/** The ledger's views of personal keys. Names are compared as the active policy compares them. */
 export interface PersonalKeyViews {
   /** The newest key of each name, valid or expired, sorted by name. */
   personalKeys(): readonly PersonalKeyView[];

@@ -60,7 +60,7 @@ function firstNamed(
 function isReady(state: LedgerState, pool: NamedPool, user: string, seat: NamedSeat | undefined): boolean {
   const use = useOf(pool, user);
   if (use !== undefined) return use.sharers < pool.names.terms.usesMax;
-  // A smaller license removes no assignment, but not all users can use their seats at once (I2).
+  // A smaller license removes no assignment, but not all users can use their seats simultaneously (I2).
   return (seat === undefined || !isLeaving(state, seat)) && pool.inUse < pool.count;
 }
 
@@ -88,7 +88,7 @@ export type NoSeat = 'taken' | 'leaving' | 'changesUsed';
 /**
  * Chooses a seat for a user who has none: their own former seat, else one that was never assigned or is spare, else a
  * freed one. Only the last case counts as a change. A seat remembers its user, so freeing it first does not evade the
- * limit. `given` is the seat that is freed for this user; without it, a seat that is usable at once is chosen.
+ * limit. `given` is the seat that is freed for this user; without it, a seat that is usable immediately is chosen.
  */
 export function chooseSeat(state: LedgerState, pool: NamedPool, user: string, given?: NamedSeat): SeatChoice | NoSeat {
   const { names, count } = pool;

@@ -6,7 +6,7 @@ import { kinds } from '../state/record-kinds.ts';
 import type { Holder, NamedSeat, NamedSeats, Pool, Share } from '../state/records.ts';
 import { userKey } from './holders.ts';
 
-/** A pool with named users under the license in force. */
+/** A pool with named users under the active license. */
 export type NamedPool = Pool & { readonly names: NamedSeats & { terms: NamedTerms } };
 
 /** Whether the pool's seats belong to named users. Otherwise they float. */

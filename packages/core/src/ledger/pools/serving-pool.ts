@@ -4,7 +4,7 @@ import type { Pool } from '../state/records.ts';
 
 /**
  * The pool against which seats of `pool` count, given the version `taken` that they were taken from. It is the pool of
- * that version while it is licensed, and otherwise the lowest higher version, preferably one in force. Undefined if no
+ * that version while it is licensed, and otherwise the lowest higher version, preferably one in effect. Undefined if no
  * licensed version serves the seats.
  */
 export function servingPool(state: LedgerState, pool: Pool, taken: Version = pool.version): Pool | undefined {

@@ -17,12 +17,12 @@ export interface Shortage {
 /** Grants or queue entries of a session that a reclaim treats alike. */
 export interface Holding {
   readonly leaseMs: number;
-  /** The silence after which a reclaim ends it, with the lease extension in force, ms. */
+  /** The silence after which a reclaim ends it, with the active lease extension, ms. */
   readonly holdMs: number;
   /** The seats that it takes, and their pool. A queue entry takes none. */
   readonly taken?: { readonly seats: number; readonly pool: number; readonly poolSeats: number };
   readonly isBooking: boolean;
-  /** Whether the license in force says `reclaim: "lease"` explicitly. */
+  /** Whether the active license says `reclaim: "lease"` explicitly. */
   readonly awaitsLease: boolean;
   /** Whether its end would relieve the shortage. */
   readonly isInTheWay: boolean;

@@ -150,7 +150,7 @@ class PolicyScan {
 }
 
 /**
- * Compares a policy with the one in force. It yields between steps, which take milliseconds if there are many rules.
+ * Compares a policy with the active one. It yields between steps, which take milliseconds if there are many rules.
  */
 function* changesOf(
   state: LedgerState,

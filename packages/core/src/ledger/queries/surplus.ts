@@ -21,7 +21,7 @@ export function surpluses(state: LedgerState): readonly SurplusView[] {
 
 /**
  * Hands a pool's seats to its grants and borrows, the oldest first, and returns the grants for which too few are left.
- * Ending and lingering seats get none, because they become free by themselves.
+ * Ending and lingering seats get none, because they become free automatically.
  */
 export function surplusGrants(state: LedgerState, feature: string, version: string): readonly string[] {
   const pool = state.features.get(feature)?.pools.find((one) => one.version.text === version);

@@ -8,8 +8,8 @@ import type { ByteWriter } from './byte-writer.ts';
 export const directoryTag = 254;
 
 /**
- * The blocks of the directory's groups as of the call. Only the lists are copied at once; each block is written when it
- * is consumed.
+ * The blocks of the directory's groups as of the call. Only the lists are copied immediately; each block is written
+ * when it is consumed.
  */
 export function directoryBlocks(state: LedgerState, writer: ByteWriter, blockBytes: number): Iterable<Uint8Array> {
   const groups = state.version < directoryVersion ? [] : [...state.directory.byName];

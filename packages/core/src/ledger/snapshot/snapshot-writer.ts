@@ -38,8 +38,8 @@ export interface PendingSnapshot extends AsyncIterable<Uint8Array> {
 }
 
 /**
- * The state as of the call, in chunks. Only the head is written at once. Records are written as chunks are consumed,
- * each as it was at the call. `onEnd` is called when the snapshot is complete, abandoned or aborted.
+ * The state as of the call, in chunks. Only the head is written immediately. Records are written as chunks are
+ * consumed, each as it was at the call. `onEnd` is called when the snapshot is complete, abandoned or aborted.
  */
 export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnapshot) => void): PendingSnapshot {
   const writer = new ByteWriter(2 * blockBytes);
@@ -107,7 +107,7 @@ function writeHead(writer: ByteWriter, state: LedgerState): void {
   writer.text(state.policyJson);
 }
 
-/** The format that all servers of the ledger version in force can read. It holds all state of that version. */
+/** The format that all servers of the active ledger version can read. It holds all state of that version. */
 function formatOf({ version }: LedgerState): number {
   if (version < termsVersion) return snapshotFormats.first;
   return version < timeStepsVersion ? snapshotFormats.terms : snapshotFormats.current;

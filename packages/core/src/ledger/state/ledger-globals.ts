@@ -51,7 +51,7 @@ export class LedgerGlobals {
   readonly steps = new TimeSteps();
   /** The last serial number given to a record. */
   serial = 0;
-  /** The ledger version in force; 0 before `open`. */
+  /** The active ledger version; 0 before `open`. */
   version = 0;
   /** Whether the wait after forming or a recovery is over for all features. */
   isOpen = false;
@@ -84,8 +84,8 @@ export class LedgerGlobals {
   policyJson = '';
   policyDocument: PolicyDocument | undefined;
   /**
-   * Set only while a command with a prepared policy is applied. License time may end grants before that policy is in force,
-   * and its tallies have to follow.
+   * Set only while a command with a prepared policy is applied. License time may end grants before that policy is
+   * active, and its tallies have to follow.
    */
   nextPolicy: IndexedPolicy | undefined;
   /** From ledger version 16 on. */

@@ -255,7 +255,8 @@ export class LedgerState extends LedgerGlobals {
   }
 
   /**
-   * Puts a record of a snapshot into its table. It is hashed at once, since it can't change before the next command.
+   * Puts a record of a snapshot into its table. It is hashed immediately, since it can't change before the next
+   * command.
    */
   restore(record: LedgerRecord): void {
     record.isDirty = false;
@@ -321,7 +322,7 @@ export class LedgerState extends LedgerGlobals {
     this.#licenseDigest = new MultisetHash().hexWith(this.#recordHash);
   }
 
-  /** The rules by which a policy matches user names. They follow the ledger version in force, even after a raise. */
+  /** The rules by which a policy matches user names. They follow the active ledger version, even after a raise. */
   userNamesOf(document: PolicyDocument): UserNames {
     return new UserNames(document, () => this.version >= nameMatchingVersion);
   }

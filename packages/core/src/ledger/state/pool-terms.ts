@@ -62,6 +62,6 @@ export interface NamedTerms {
   /** The limit for a user's simultaneous uses of the seat. */
   readonly usesMax: number;
   readonly per: Period;
-  /** How many seats may be reassigned in a period, summed over all parts in force. */
+  /** How many seats may be reassigned in a period, summed over all parts in effect. */
   changesMax: number;
 }

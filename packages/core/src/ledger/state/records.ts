@@ -73,9 +73,9 @@ export interface Pool extends RecordBase {
   overdraftMax: number;
   /** The licensed seats and periods: one part for each file of a set that names the pool. */
   parts: readonly PoolPart[];
-  /** Whether at least one of `parts` is in force, so that seats can be taken. */
+  /** Whether at least one of `parts` is active, so that seats can be taken. */
   isUsable: boolean;
-  /** Whether one of `parts` has expired and none is in force, so that the pool's grants end. */
+  /** Whether one of `parts` has expired and none is active, so that the pool's grants end. */
   isOver: boolean;
   /** When the last part expires, without its grace period. Infinity: permanent. */
   expiresAtMs: number;

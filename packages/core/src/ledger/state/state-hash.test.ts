@@ -15,7 +15,7 @@ function setPolicy(state: LedgerState, text: string, json: string): void {
   state.adoptPolicy(allSteps(state.indexPolicy(text, json)));
 }
 
-it('hashes a long text in steps as it does at once', () => {
+it('hashes a long text in steps as it does in one step', () => {
   const text = 'äb€'.repeat(50_001);
   const digestBy = (add: (hash: RecordHash) => unknown): string => {
     const hash = new RecordHash();

@@ -87,7 +87,7 @@ function countParts(pool: Pool, timeMs: number): void {
   const inForce = pool.parts.filter(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
   pool.isUsable = inForce.length > 0;
   pool.isOver = !pool.isUsable && pool.parts.some(({ endsAtMs }) => endsAtMs <= timeMs);
-  // If no part is in force, reports show the past or future parts.
+  // If no part is active, reports show the past or future parts.
   const shown = pool.isUsable ? inForce : pool.parts;
   const count = shown.reduce((sum, part) => sum + part.count, 0);
   const overdraft = Math.min(

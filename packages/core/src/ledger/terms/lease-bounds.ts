@@ -42,7 +42,7 @@ export function coveringSettings(settings: LedgerSettings, other: LedgerSettings
   };
 }
 
-/** Sets the lease and the hold of the pool's next grants. */
+/** Sets the lease and the reclaim timeout of the pool's next grants. */
 export function fitPoolLease(pool: Pool, settings: LedgerSettings): void {
   pool.leaseMs = leaseOf(pool, settings);
   pool.holdMs = holdOf(pool.leaseMs, settings);

@@ -15,7 +15,7 @@ import type { Borrow, Grant, Linger, Pool, Share } from '../state/records.ts';
 
 type Held = Grant | Borrow;
 
-/** Where a grant or borrow belongs under the license in force. */
+/** Where a grant or borrow belongs under the active license. */
 type Placement = Pick<Held, 'pool' | 'covered' | 'origin'>;
 
 /** A record that has moved, with its former pool and view. */

@@ -63,7 +63,7 @@ describe('a step that servers follow at their start', () => {
     expect([held(fixture), provisional(fixture)]).toEqual([[], null]);
   });
 
-  it('does not become final while license time stands still', () => {
+  it('does not become final while license time is stalled', () => {
     const fixture = stepped();
     fixture.step(0, undefined, 2 * windowMs);
     expect(held(fixture)).toEqual(['user-ann borrowed']);

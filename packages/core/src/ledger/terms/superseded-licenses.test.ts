@@ -35,7 +35,7 @@ describe('a superseded license', () => {
     expect(load(fixture, old)).toHaveLength(1);
   });
 
-  it('is remembered from its ledger version on, beginning with the licenses in force', () => {
+  it('is remembered from its ledger version on, beginning with the active licenses', () => {
     const fixture = new LedgerFixture(features, { license: successor, ledgerVersion: supersededVersion - 1 });
     expect(load(fixture, old)).toEqual([]);
     load(fixture, successor);
@@ -56,7 +56,7 @@ describe('a superseded license', () => {
   });
 });
 
-it('remembers the hashes of the latest licenses that were in force', { tags: 'slow' }, () => {
+it('remembers the hashes of the latest licenses that were active', { tags: 'slow' }, () => {
   const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
   const hashes = Array.from({ length: ledgerLimits.formerLicensesMax + 1 }, (_, at) => `${at + 1}`.padStart(64, '0'));
   for (const licenseHash of hashes)

@@ -10,7 +10,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 // M2 Active license).
 
 /**
- * Remembers what the licenses in force supersede, and records an incident for each one that was itself superseded. Must
+ * Remembers what the active licenses supersede, and records an incident for each one that was itself superseded. Must
  * be called after licenses have come into force.
  */
 export function noteSuperseded(state: LedgerState): void {

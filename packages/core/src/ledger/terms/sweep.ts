@@ -37,7 +37,7 @@ export function isSweepLeft(state: LedgerState): boolean {
   return [...state.queued].some((queue) => [...entriesOf(queue)].some((entry) => isStranded(state, entry)));
 }
 
-/** Ends the lingering seats of a pool at once, since no client holds them. Returns the remaining budget. */
+/** Ends the lingering seats of a pool immediately, since no client holds them. Returns the remaining budget. */
 function sweepLingers(state: LedgerState, pool: Pool, budget: number): number {
   if (pool.lingers === 0) return budget;
   const lingers = [...pool.holders.values()].flatMap((holder) => holder.lingers).sort((a, b) => a.serial - b.serial);

@@ -74,7 +74,7 @@ export const anyHash = '0'.repeat(64);
 export const startMs = Date.UTC(2026, 5, 1);
 
 export const testSettings: LedgerSettings = { leaseMs: 60_000, drift: 0.01, marginMs: 1000, allowShortLeases: false };
-/** The hold of a 60 s lease under `testSettings`. */
+/** The reclaim timeout of a 60 s lease under `testSettings`. */
 export const defaultHoldMs = 61_600;
 
 export function initializeCommand(
@@ -154,7 +154,7 @@ export class LedgerFixture {
     return new TestClient(this, name, who);
   }
 
-  /** Replaces the license in force. */
+  /** Replaces the active license. */
   install(features: readonly TestFeature[]): LedgerReply {
     return this.reply({ kind: 'install', license: licenseText(features), licenseHash: anyHash });
   }

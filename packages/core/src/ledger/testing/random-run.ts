@@ -24,7 +24,7 @@ const features: readonly TestFeature[] = [
 const fewer = licenseText([{ name: 'a', count: 2, version: '1.0' }, features[3]!, features[6]!]);
 const more = licenseText(features);
 
-/** The lengths of steps and resets. 0: license time stands still. */
+/** The lengths of steps and resets. 0: license time is stalled. */
 const stepsMs = [0, 5000, 90_000, 700_000, 2 * 86_400_000];
 
 /** One command of a random run. All are well formed, and most take effect. */

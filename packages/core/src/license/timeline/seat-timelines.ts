@@ -83,7 +83,7 @@ export function poolKey(feature: string, version: string): string {
   return `${feature} ${parseVersion(version).join('.')}`;
 }
 
-/** The step that is in force at a time. Before the timeline begins, this is its first step. */
+/** The step that is active at a time. Before the timeline begins, this is its first step. */
 export function stepAt({ steps }: Pick<SeatTimeline, 'steps'>, atMs: number): SeatStep {
   return steps.findLast(({ fromMs }) => fromMs <= atMs) ?? steps[0]!;
 }

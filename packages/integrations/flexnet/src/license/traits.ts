@@ -26,7 +26,7 @@ export interface Traits {
 }
 
 /**
- * FlexNet's library reports a display by itself. lic's clients don't, and a checkout without one would share with
+ * FlexNet's library reports a display automatically. lic's clients don't, and a checkout without one would share with
  * nobody. So a display stands for one user on one host.
  */
 const letters: Readonly<Record<string, Sharing>> = { U: ['user'], H: ['host'], D: ['user', 'host'], V: ['key'] };

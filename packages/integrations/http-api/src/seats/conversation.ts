@@ -123,7 +123,7 @@ export class Conversation {
   }
 
   #receive(message: ServerMessage): void {
-    // A stand-by drops the requests that it has relayed when the leader changes.
+    // A standby drops the requests that it has relayed when the leader changes.
     if (message.t === 'control') this.#fail(unknownOutcome(controlMoved));
     else if (message.t === 'error' && message.id === undefined) this.#fail(errorOf(message));
     else this.#inbox.push(message);

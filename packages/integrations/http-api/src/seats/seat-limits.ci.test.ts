@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { httpTiming } from '../timing.ts';
 import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';
 
-it('serves an address while its checkouts wait, and answers those beyond their limit at once', async () => {
+it('serves an address while its checkouts wait, and answers those beyond their limit immediately', async () => {
   const { world, checkout, post, answer } = serverWith({ ...queueing(60_000), ...holding });
   const waiting = [];
   for (let n = 0; n < limits.http.queued.perKeyMax; n++) waiting.push(await checkout());

@@ -34,7 +34,7 @@ it('serves renewals, checkins and probes of an address while 600 of its checkout
 });
 
 it.each([{ feature: 'merge' }, { count: 2 }])(
-  'refuses %j at once under a key that waits for something else',
+  'refuses %j immediately under a key that waits for something else',
   async (other) => {
     const { post } = serverWith(queueing(60_000));
     const { status, body } = await post('checkout', {
@@ -96,7 +96,7 @@ it('names the missing field of an empty body', async () => {
   expect(JSON.parse(body.toString())).toMatchObject({ code: 'BAD_MESSAGE', message: expect.stringContaining('key') });
 });
 
-it('ends the connection at once when a waiting caller has gone', async () => {
+it('ends the connection immediately when a waiting caller has gone', async () => {
   const { world, seen, checkout } = serverWith(queueing(60_000));
   (await checkout()).gone.abort();
   await world.run({ forMs: 1 });

@@ -39,7 +39,7 @@ export async function findLeavers(ask: AskUsers, staff: readonly string[]): Prom
   return { names, people: people.length, isMoreThanHalf: 2 * names.length > people.length, respelled, isRequired };
 }
 
-/** A name without what spreadsheets change by themselves: case, leading zeros, apostrophes and dashes. */
+/** A name without what spreadsheets change automatically: case, leading zeros, apostrophes and dashes. */
 function roughly(name: string): string {
   return foldCase(name.normalize('NFKC')).replaceAll(/^0+|['’\p{Dash}]/gu, '');
 }

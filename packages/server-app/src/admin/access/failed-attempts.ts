@@ -56,9 +56,9 @@ export class FailedAttempts {
   }
 
   /**
-   * Counts a failure, and resolves when it may be answered. Rejects with `BUSY` at once if too many answers are already
-   * delayed. `lic status` presents the same key to all servers, repeatedly when it watches: that key counts once, and
-   * is not delayed.
+   * Counts a failure, and resolves when it may be answered. Rejects with `BUSY` immediately if too many answers are
+   * already delayed. `lic status` presents the same key to all servers, repeatedly when it watches: that key counts
+   * once, and is not delayed.
    */
   async fail(attempt: FailedAttempt): Promise<void> {
     const isLimited = this.isLimited(attempt.address);

@@ -27,7 +27,7 @@ interface Job {
 }
 
 /**
- * Reads the directory groups that a policy names for the first time, before that policy is in force. So a rule never
+ * Reads the directory groups that a policy names for the first time, before that policy is active. So a rule never
  * meets a group whose members are unknown, and a misspelled name refuses the policy.
  */
 export class NewGroups {
@@ -91,7 +91,7 @@ export class NewGroups {
     return updates;
   }
 
-  /** The ledger would take members up to its limit, and leave no room for those who join the groups in force. */
+  /** The ledger would take members up to its limit, and leave no room for those who join the active groups. */
   #checkSize(updates: readonly GroupUpdate[]): void {
     const { ledger } = this.#parts;
     const sizes = new Map([

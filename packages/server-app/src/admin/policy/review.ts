@@ -11,7 +11,7 @@ import {
 } from '@lic/core/internal/policy-text';
 import { commandBytesMax } from '@lic/interfaces';
 
-/** A policy's text, and the features of the license in force. */
+/** A policy's text, and the features of the active license. */
 export interface ReviewRequest extends PolicyCheckOptions {
   readonly text: string;
   readonly features: readonly LicenseFeature[];

@@ -13,7 +13,7 @@ export const groupPageLimits = { membersMax: 5_000, holdsMax: 20_000, rulesMax: 
 
 type Row = GroupPage['rows'][number];
 
-/** The groups of the policy in force, with their rules and what their members hold. O(grants + policy + members). */
+/** The groups of the active policy, with their rules and what their members hold. O(grants + policy + members). */
 export function* groupPage(
   ledger: Pick<Ledger, 'policy' | 'grants'> & DirectoryViews,
   query: Query<'groups'>,

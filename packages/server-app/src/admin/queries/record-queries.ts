@@ -116,7 +116,7 @@ export class RecordQueries {
     return (await this.reader()).estimate?.({ ...query, ...(await this.#context()) }) ?? unsupported('estimates');
   }
 
-  /** The time, and what is in force, since retention may have deleted the records that say so. */
+  /** The time, and what is active, since retention may have deleted the records that say so. */
   async #context(): Promise<RecordContext & { readonly nowMs: number }> {
     const { runtime, ledger, clock } = this.#parts;
     const members = await inSlices(runtime, this.#members());

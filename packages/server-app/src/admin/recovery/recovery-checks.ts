@@ -77,7 +77,7 @@ export function refusesLeader({ status }: Pick<ServerCondition, 'status'>): bool
 
 /**
  * Whether this server's log is of no use after the recovery of `peer`: it is an older copy, or has another history. An
- * empty directory joins the new instance by itself, and a damaged one is left for an administrator to examine.
+ * empty directory joins the new instance automatically, and a damaged one is left for an administrator to examine.
  */
 export function isSupersededBy({ status, damage }: ServerCondition, peer: RecoveredPeer): boolean {
   if (status === null || status.lastIndex === 0 || damage !== undefined) return false;

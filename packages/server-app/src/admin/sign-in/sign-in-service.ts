@@ -20,7 +20,7 @@ const registerMs = 5_000;
 const appliedMsMax = 2_000;
 const appliedEveryMs = 20;
 
-/** A verified sign-in, as a stand-by sends it to the leader. */
+/** A verified sign-in, as a standby sends it to the leader. */
 const registrationSchema = z.strictObject({
   key: z.string(),
   name: z.string(),
@@ -134,7 +134,7 @@ export class SignInService {
     return { untilMs };
   }
 
-  /** A stand-by applies an entry after the leader, and the client's next request comes to this server. */
+  /** A standby applies an entry after the leader, and the client's next request comes to this server. */
   async #applied(key: string): Promise<void> {
     const { ledger, runtime } = this.#parts;
     for (let ms = 0; ms < appliedMsMax && ledger.administratorBy(key) === undefined; ms += appliedEveryMs)

@@ -21,7 +21,7 @@ const recordMs = 1_000;
 const forwardedSchema = z.strictObject({ by: z.string(), request: z.unknown() });
 
 /**
- * Carries out admin requests at the leader. A stand-by forwards them to the leader over its authenticated peer link.
+ * Carries out admin requests at the leader. A standby forwards them to the leader over its authenticated peer link.
  */
 export class AdminService {
   readonly #context: VerbContext;

@@ -1,4 +1,4 @@
-// The one path on which the licenses in force change (guarantee M2 Active license).
+// The one path on which the active licenses change (guarantee M2 Active license).
 
 import type { SupersededLicense } from '@lic/core';
 import { movedSeatsVersion, refusalError } from '@lic/core/internal/ledger';
@@ -28,7 +28,7 @@ export interface PlannedChange {
   readonly next: VerifiedLicense;
   /** The licenses that every reachable server must accept. Absent if the log has all licenses of `next`. */
   readonly incoming?: string;
-  /** The answer once the change is made, or if `next` is in force already. */
+  /** The answer once the change is made, or if `next` is active already. */
   readonly message: string;
   /** Sentences to append to every answer. */
   readonly remarks?: readonly string[];

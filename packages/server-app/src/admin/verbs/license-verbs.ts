@@ -25,7 +25,7 @@ export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
     const { license, ledger, roster, self } = context;
     const inForce = filesInForce(context);
     const given = await verifiedBy(roster, self, readFiles(context, request.license));
-    // The ledger also remembers what licenses have superseded that are no longer in force themselves.
+    // The ledger also remembers what licenses have superseded that are no longer active themselves.
     const outdated = [...given.keys()]
       .filter(({ id }) => !licensesInForce([...inForce.keys()]).some((one) => one.id === id))
       .flatMap((file) =>
@@ -83,7 +83,7 @@ async function readFiles({ license }: VerbContext, text: string): Promise<Files>
   return new Map(texts.map((one) => [license.readLicense(one), one]));
 }
 
-/** Leaves even expired licenses in force, so that a repeated request changes nothing. */
+/** Leaves even expired licenses in effect, so that a repeated request changes nothing. */
 async function nothingToAdd(
   { ledger, license }: VerbContext,
   given: Files,

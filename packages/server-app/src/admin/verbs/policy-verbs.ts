@@ -78,7 +78,7 @@ async function issuesOf(context: VerbContext, policy: ReviewedPolicy, newGroups:
   return { remarks, warnings: [...warnings, ...aboutHosts, ...directoryWarnings(policy, newGroups)] };
 }
 
-/** A repeated request, whose policy is in force already, overwrites nothing. */
+/** A repeated request, whose policy is active already, overwrites nothing. */
 function assertRevision(inForce: string | undefined, expected: string, text: string): void {
   const revision = revisionOf(inForce);
   if (revision === expected || inForce === text) return;

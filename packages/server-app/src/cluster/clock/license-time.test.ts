@@ -213,7 +213,7 @@ describe('license time', () => {
     }
   });
 
-  it('leaps at once when an operator accepts it', () => {
+  it('leaps immediately when an operator accepts it', () => {
     const fixture = new ClockFixture({});
     fixture.apply();
     fixture.offsMs = [3 * hour, 3 * hour, 0];

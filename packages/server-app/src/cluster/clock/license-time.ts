@@ -7,7 +7,7 @@ export const clockRules = {
    * alarm.
    */
   toleranceMs: ledgerLimits.clockToleranceMs,
-  /** How far license time may step ahead of elapsed time at once. */
+  /** How far license time may step ahead of elapsed time in one step. */
   leapMs: 3_600_000,
   /** How long all reachable servers must agree before a larger step is applied. */
   leapAgreedMs: 600_000,

@@ -11,7 +11,9 @@ export interface TimeMark {
 
 /** How license time has moved, compared with real time. */
 export interface Divergence {
-  /** By how much license time has gained on the time in which the servers served, ms. Negative if it has stood still. */
+  /**
+   * By how much license time has gained on the time in which the servers served, ms. Negative if it has been stalled.
+   */
   readonly gainedMs: number;
   /** Whether license time has jumped. An outage that this server has watched is no jump. */
   readonly isStep: boolean;

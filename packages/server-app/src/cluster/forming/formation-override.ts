@@ -1,6 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
 
-/** How long an operator's `lic form` is in force, ms: both servers must be up by then. */
+/** How long an operator's `lic form` is active, ms: both servers must be up by then. */
 export const formationOverrideMs = 5_000;
 
 /**

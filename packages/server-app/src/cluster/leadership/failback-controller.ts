@@ -79,7 +79,7 @@ export class FailbackController extends PeriodicTask {
   #gainedMs = 0;
   /** When clients last had to wait for the server to read their messages, monotonic ms. */
   #overloadedMs = -Infinity;
-  /** Stand-bys whose loss was logged. */
+  /** Standbys whose loss was logged. */
   readonly #lost = new Set<PeerId>();
 
   constructor(parts: FailbackControllerParts, isCertificateRefused: () => boolean) {
@@ -270,7 +270,7 @@ export class FailbackController extends PeriodicTask {
     };
   }
 
-  /** Logs that a stand-by is lost or back. */
+  /** Logs that a standby is lost or back. */
   #noteStandbys({ members, peers }: ConsensusStatus): void {
     const { logger, roster, runtime, timing } = this.#parts;
     // At the beginning of a term no server has had time to answer.

@@ -59,17 +59,20 @@ describe('failback', () => {
     expect(decideFailback(facts({ isAwaitingHolders: true }))).toBeNull();
   });
 
-  it.each(['isDrained', 'hasAlarm'] as const)('moves leadership at once from a server that %s, in any mode', (what) => {
-    const self = peer(1, { [what]: true });
-    const others = [peer(2, { healthySinceMs: 19_999 }), peer(3)];
-    expect(decideFailback(facts({ self, others, mode: 'sticky', isSuspended: true }))).toEqual({
-      to: 'server-2',
-      why: 'away',
-    });
-    expect(
-      decideFailback(facts({ self, others: [peer(2, { [what]: true }), peer(3, { isCaughtUp: false })] })),
-    ).toBeNull();
-  });
+  it.each(['isDrained', 'hasAlarm'] as const)(
+    'moves leadership immediately from a server that %s, in any mode',
+    (what) => {
+      const self = peer(1, { [what]: true });
+      const others = [peer(2, { healthySinceMs: 19_999 }), peer(3)];
+      expect(decideFailback(facts({ self, others, mode: 'sticky', isSuspended: true }))).toEqual({
+        to: 'server-2',
+        why: 'away',
+      });
+      expect(
+        decideFailback(facts({ self, others: [peer(2, { [what]: true }), peer(3, { isCaughtUp: false })] })),
+      ).toBeNull();
+    },
+  );
 
   it('waits twice as long after each failback that was followed by a loss, up to an hour', () => {
     const next = (waitMs: number, gaveBackMs: number | null): number =>

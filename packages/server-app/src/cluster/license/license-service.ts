@@ -41,7 +41,7 @@ const fileSilentMsMax = 10_000;
 const mountCodes: ReadonlySet<string> = new Set(['EROFS', 'EBUSY']);
 
 /**
- * Verifies licenses, and writes the license in force into the license file. A file that was never in the log belongs to
+ * Verifies licenses, and writes the active license into the license file. A file that was never in the log belongs to
  * the administrator: it is left alone, and reported (guarantee M2 Active license).
  */
 export class LicenseService {
@@ -59,7 +59,7 @@ export class LicenseService {
   /** The license that has yet to be written into the file. */
   #wanted: Pick<VerifiedLicense, 'text' | 'hash'> | undefined;
   #latestHash = '';
-  /** The text of the license in force that the file was last compared with. */
+  /** The text of the active license that the file was last compared with. */
   #comparedText: string | undefined;
   /** Why the file could not be written last time. */
   #writeErrorCode = '';
@@ -128,7 +128,7 @@ export class LicenseService {
     this.#logged.add(hash);
   }
 
-  /** Writes the license in force into the license file, if the file's present content was in the log. */
+  /** Writes the active license into the license file, if the file's present content was in the log. */
   async follow(text: string, hash: string): Promise<void> {
     this.logged(hash);
     this.#wanted = { text, hash };
@@ -154,7 +154,7 @@ export class LicenseService {
     }
     this.#comparedText = text;
     const { hash: fileHash, isMissing } = this.#file;
-    // Not needed, or a newer license is in force by now.
+    // Not needed, or a newer license is active by now.
     if (fileHash === hash || this.#wanted !== undefined) return;
     if (!isMissing && (fileHash === null || !this.#logged.has(fileHash))) return;
     if (this.#options.writeLicense === undefined) return;
@@ -303,7 +303,7 @@ export class LicenseService {
   }
 }
 
-/** Whether a change of the licenses in force has added those of this file to others, as `lic license add` does. */
+/** Whether a change of the active licenses has added those of this file to others, as `lic license add` does. */
 function wasAdded({ licenses }: VerifiedLicense, textBefore: string, textAfter: string): boolean {
   const fresh = licenses.filter(({ signature }) => !textBefore.includes(signature.value));
   return fresh.length > 0 && fresh.every(({ signature }) => textAfter.includes(signature.value));

@@ -22,19 +22,19 @@ type EndChange = ReloadPreview['endChanges'][number];
 export interface ReloadSides {
   readonly filesBefore: readonly License[];
   readonly filesAfter: readonly License[];
-  /** All licenses in force as one; null if there is none. */
+  /** All active licenses as one; null if there is none. */
   readonly before: License | null;
   readonly after: License;
   /** License time. */
   readonly timeMs: number;
   readonly pools: readonly PoolView[];
   readonly grants: Iterable<GrantView>;
-  /** Under the ledger version in force, a higher version takes over the seats of a removed one. */
+  /** Under the active ledger version, a higher version takes over the seats of a removed one. */
   readonly movesSeats: boolean;
 }
 
 /**
- * Compares the licenses in force with those of a reload. It takes O(pools + grants), in steps between which other work
+ * Compares the active licenses with those of a reload. It takes O(pools + grants), in steps between which other work
  * can run. Grants that change meanwhile may be missing.
  */
 export function* previewReload(sides: ReloadSides): Generator<void, ReloadPreview> {

@@ -20,7 +20,7 @@ interface SignedSet extends ShownLicense {
 }
 
 /**
- * Grants nothing to a connection whose client may not trust the license in force (guarantee C2
+ * Grants nothing to a connection whose client may not trust the active license (guarantee C2
  * Verified licenses). A client that has verified the welcome's license would also accept a later one if that has no
  * new signer, and still names the server that greeted it. Otherwise the connection is closed, and the client verifies
  * the next welcome. Its own check of each grant is not enough: a client that misses the answer would accept the grant
@@ -40,12 +40,12 @@ export class SignerGuard {
     this.undecided = new UndecidedGrants(parts.ledger);
   }
 
-  /** The hash of the license in force. */
+  /** The hash of the active license. */
   get licenseHash(): string {
     return this.#current.hash;
   }
 
-  /** Whether a queue entry may be older than the signer of the license in force. */
+  /** Whether a queue entry may be older than the signer of the active license. */
   get isSignerNew(): boolean {
     return this.#parts.runtime.monotonic() < this.#newSignerMs + protocolLimits.waitMsMax;
   }
@@ -98,7 +98,7 @@ export class SignerGuard {
     return isSubset(signers, shown.signers) && serverKeys.includes(link.relayedBy ?? this.#parts.self);
   }
 
-  /** The license in force; while the triad forms, the license in the file. */
+  /** The active license; while the triad forms, the license in the file. */
   get #current(): SignedSet {
     if (this.#inForce !== undefined) return this.#inForce;
     const { ledger, license } = this.#parts;

@@ -15,7 +15,7 @@ afterEach(() => {
 });
 
 /**
- * An upgrader at `a`, which knows versions up to 3 while 1 is in force. `others` are the versions that its peers
+ * An upgrader at `a`, which knows versions up to 3 while 1 is active. `others` are the versions that its peers
  * report.
  */
 async function proposalsOf(

@@ -18,7 +18,7 @@ export interface LedgerVersionUpgraderParts
   readonly absentMsMax: number;
 }
 
-/** How often the others are asked while this server knows a higher version than the one in force, in rounds. */
+/** How often the others are asked while this server knows a higher version than the active one, in rounds. */
 const everyRounds = 20;
 
 type Servers = readonly { readonly id: PeerId }[];
@@ -35,7 +35,7 @@ const allowedBy: VersionOf = ({ ledgerVersionMax }) => ledgerVersionMax;
 const supportedBy: VersionOf = ({ upgradeHold, ledgerVersionMax }) => upgradeHold?.supportedVersion ?? ledgerVersionMax;
 
 /**
- * Raises the ledger version in force to the highest that all servers know, while this server is the leader
+ * Raises the active ledger version to the highest that all servers know, while this server is the leader
  * (guarantee M8 Ledger versions). A server that can't be reached, or does not announce a version,
  * is waited for: otherwise it could not apply further entries. So is a server that holds the upgrade.
  */

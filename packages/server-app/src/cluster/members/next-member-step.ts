@@ -21,7 +21,7 @@ export interface MemberFacts {
 }
 
 /**
- * One step from the configuration in force towards the applied license:
+ * One step from the active configuration towards the applied license:
  *
  * - `readmit`: a voter with a lost disk counts again, with the incarnation of its new directory.
  * - `learn`: a new server becomes a learner.

@@ -115,7 +115,7 @@ describe('states', () => {
     expect([trio.events, trio.halted()]).toEqual([[], '']);
   });
 
-  it('if a stand-by differs, it is notified, confirms and reports it; the others continue', async () => {
+  it('if a standby differs, it is notified, confirms and reports it; the others continue', async () => {
     const trio = new Trio();
     trio.hashes.c = 'z';
     await trio.run(1_000);

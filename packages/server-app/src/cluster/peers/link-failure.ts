@@ -8,7 +8,7 @@ import { errorCode, errorMessage, isLicError, lookupFailureOf } from '@lic/inter
  * - `wrong-server`: the address leads to another server of the triad, or back to this one.
  * - `silent`: the connection is accepted, and then nothing arrives.
  * - `name`: the peer's name has no address.
- * - `refused`: nothing listens at the address.
+ * - `refused`: the connection was refused.
  * - `timeout`: the connection is neither accepted nor refused.
  */
 const reasons = [

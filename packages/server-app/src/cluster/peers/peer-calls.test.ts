@@ -123,7 +123,7 @@ describe('calls among servers', () => {
     expect(await settled(a.call(idB, 'quick', null, 50))).toMatchObject({ value: 'now' });
   });
 
-  it('fail at once where there is no link, and when it ends', async () => {
+  it('fail immediately where there is no link, and when it ends', async () => {
     const { network, a, b, idB, settled } = await pair();
     expect(await settled(a.call('stranger', 'x', null, 1_000), 0)).toMatchObject({
       reason: { code: 'PEER_UNREACHABLE' },

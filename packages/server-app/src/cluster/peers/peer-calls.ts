@@ -30,7 +30,7 @@ export interface PeerCalls {
 
 /** Limits of calls. A call that exceeds one is refused with `PEER_BUSY` or `CALL_TOO_LARGE`. */
 export const callLimits = {
-  /** Calls to, and calls from, one peer at once. */
+  /** Calls to, and calls from, one peer simultaneously. */
   inFlightMax: 256,
   /** One request or answer, UTF-8 bytes. The longest have a policy: with its rules, or within a usage record. */
   messageBytesMax: 15 * 1024 * 1024,

@@ -67,13 +67,15 @@ export class PeerDialler {
     this.#backoffMs = this.#context.times.redialMinMs;
   }
 
-  /** Skips the short pauses of the backoff, because the peer's process is gone. Its next process dials by itself. */
+  /**
+   * Skips the short pauses of the backoff, because the peer's process is gone. Its next process dials automatically.
+   */
   slowDown(): void {
     const { redialMinMs, redialMaxMs } = this.#context.times;
     this.#backoffMs = Math.max(this.#backoffMs, Math.min(redialMaxMs, goneFactor * redialMinMs));
   }
 
-  /** Dials at once, unless a dial is pending. */
+  /** Dials immediately, unless a dial is pending. */
   dial(): void {
     if (this.#attempt !== undefined) return;
     if (!this.#owner.isNeeded()) {

@@ -295,7 +295,7 @@ export class PeerLinkState implements LinkOwner {
     this.#lose(link, reason);
   }
 
-  /** The current link has closed: finds out at once whether the peer is lost. */
+  /** The current link has closed: finds out immediately whether the peer is lost. */
   #lose(link: PhysicalLink, end: LinkEnd): void {
     const { runtime, logger, times } = this.#context;
     if (this.#current === link) this.#current = undefined;

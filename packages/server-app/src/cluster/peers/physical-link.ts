@@ -192,7 +192,7 @@ export class PhysicalLink implements LinkCarrier {
     });
   }
 
-  /** Closes the connection: gracefully, or at once if the peer is probably gone. */
+  /** Closes the connection: gracefully, or immediately if the peer is probably gone. */
   close(how: 'in order' | 'at once' = 'in order'): void {
     if (how === 'in order') this.#proven.connection.close();
     else this.#proven.connection.abort();

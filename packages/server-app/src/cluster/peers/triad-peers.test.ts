@@ -135,18 +135,21 @@ describe('links', () => {
     expect(a.events).toContain('b says back');
   });
 
-  it.each([...Array(20).keys()])('agree on the same one of two when both dial at once (seed %i)', async (seed) => {
-    const triad = new Triad(seed);
-    const [a, b] = await triad.startAll();
-    // Frames arrive in both directions, so both use the same connection.
-    a.say('b', 'ping');
-    b.say('a', 'pong');
-    await triad.world.run({ forMs: 100 });
-    expect(b.events).toContain('a says ping');
-    expect(a.events).toContain('b says pong');
-    expect([...a.events, ...b.events].filter((event) => /^(lost|end)/.test(event))).toEqual([]);
-    expect(triad.network.connectionCount()).toBe(3);
-  });
+  it.each([...Array(20).keys()])(
+    'agree on the same one of two when both dial simultaneously (seed %i)',
+    async (seed) => {
+      const triad = new Triad(seed);
+      const [a, b] = await triad.startAll();
+      // Frames arrive in both directions, so both use the same connection.
+      a.say('b', 'ping');
+      b.say('a', 'pong');
+      await triad.world.run({ forMs: 100 });
+      expect(b.events).toContain('a says ping');
+      expect(a.events).toContain('b says pong');
+      expect([...a.events, ...b.events].filter((event) => /^(lost|end)/.test(event))).toEqual([]);
+      expect(triad.network.connectionCount()).toBe(3);
+    },
+  );
 
   it('keep frames for a channel until somebody reads it', async () => {
     const triad = new Triad();
@@ -343,7 +346,7 @@ describe('the loss of a peer', () => {
 });
 
 describe('a peer that comes back', () => {
-  it('is linked at once, however long it was away', { tags: 'slow' }, async () => {
+  it('is linked immediately, however long it was away', { tags: 'slow' }, async () => {
     const triad = new Triad();
     const [a, , c] = await triad.startAll();
     triad.network.killHost('b');

@@ -322,7 +322,7 @@ class AuthenticatedPeers implements TriadPeers {
       dialMsMax,
       replacementMsMax: redialMaxMs,
       identityHeldMs: 5 * redialMaxMs,
-      // Each rank has its own part of the range, so that two stand-bys don't ask for votes at the same time.
+      // Each rank has its own part of the range, so that two standbys don't ask for votes at the same time.
       lossJitterMs: () => {
         const rank = this.#ranks.indexOf(this.self);
         const part = rank === -1 ? this.#ranks.length : rank;

@@ -8,6 +8,6 @@ export const failoverBudget = {
   detectionMsMax: 1_500,
   /** A checkout looks for a leader for 10 s. The rest is a margin for the timers of clients, ms. */
   totalMs: 9_000,
-  /** A failover ends in time even if all of these values hold at once, so no notice names a smaller one. */
+  /** A failover ends in time even if all of these values hold simultaneously, so no notice names a smaller one. */
   harmless: { writeMs: 500, roundTripMs: 200, pauseMs: 250 },
 } as const;

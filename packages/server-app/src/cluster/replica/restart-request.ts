@@ -37,7 +37,7 @@ export interface SupervisorHandle {
   /** Returns the notices about proxies that refuse the certificate, and about this server's restart if it is recent. */
   notices(): readonly Notice[];
   /**
-   * Stops the server that calls it and starts another one. Returns at once; does nothing while a restart is in
+   * Stops the server that calls it and starts another one. Returns immediately; does nothing while a restart is in
    * progress.
    */
   restart(request: RestartRequest): void;

@@ -183,7 +183,7 @@ export class ClientDetour {
     this.#searching.add(link);
     const invite = (): void => {
       this.#searching.delete(link);
-      // Only the stand-by can tell its client that it relays, and it does so whenever a relay ends.
+      // Only the standby can tell its client that it relays, and it does so whenever a relay ends.
       if (link.relayedBy === undefined) announce(link);
       else link.close();
     };

@@ -45,7 +45,7 @@ const concludeSchema = answerSchema.extend({ mine: offerSchema });
 
 /**
  * This instance's side of meetings with other instances (guarantee M9 One instance grants). The
- * leader represents the instance, and a stand-by forwards to it.
+ * leader represents the instance, and a standby forwards to it.
  *
  * An instance that grants takes part in one meeting at a time, and yields only to one that grants. So one granting
  * instance always remains, although the times in the priorities depend on delays, and the priorities of three instances

@@ -57,7 +57,7 @@ describe('links', () => {
     expect(announced.at(-1)).toBe('abc');
   });
 
-  it('follow the license file on a server without a log, until a license in force names all its servers', () => {
+  it('follow the license file on a server without a log, until a license in effect names all its servers', () => {
     const { roster, announced } = rosterOf(second, Number.POSITIVE_INFINITY);
     // A server that a later license added resyncs the log from its beginning.
     roster.licensed(first);
@@ -81,7 +81,7 @@ describe('links', () => {
     expect(other.links.find(({ id }) => id === 'c')?.addresses).toEqual(['mem://c:1']);
   });
 
-  it('are not dialled at an address that a server of the license in force has', () => {
+  it('are not dialled at an address that a server of the active license has', () => {
     const { roster } = rosterOf(first);
     roster.licensed([endpoint('a', 1), endpoint('b', 2), { ...endpoint('d', 3), addresses: ['mem://c:1'] }]);
     roster.configured(configured('abc'));
@@ -100,7 +100,7 @@ describe('links', () => {
   });
 });
 
-it('ranks follow the license in force; an unlisted server comes last, and keeps its name', () => {
+it('ranks follow the active license; an unlisted server comes last, and keeps its name', () => {
   const { roster } = rosterOf(first);
   roster.licensed([{ ...endpoint('b', 1) }, { ...endpoint('a', 2) }, endpoint('d', 3)]);
   roster.configured(configured('abc'));

@@ -13,7 +13,7 @@ const asWritten: ReachableServers = { forClients: (endpoint) => endpoint, forPee
 const unknownRank = Number.MAX_SAFE_INTEGER;
 
 /**
- * The known servers and their addresses. *Servers* are those of the license in force, by rank. *Links* are the peers
+ * The known servers and their addresses. *Servers* are those of the active license, by rank. *Links* are the peers
  * that may connect: the servers, and during a change of members also the members of the configuration and the servers
  * of the newest license in the log (guarantee M4 Members).
  */
@@ -27,7 +27,7 @@ export class PeerRoster {
   #reachableServers: readonly PeerEndpoint[] = [];
   /**
    * The servers of the newest license in the log, until that license is applied. Without a log they are the servers of
-   * the license file, with a `throughIndex` of Infinity, until the license in force names all of them. The reason: the
+   * the license file, with a `throughIndex` of Infinity, until the active license names all of them. The reason: the
    * server that resyncs this one may be named only by a license that is not applied yet.
    */
   #logged: { readonly ids: readonly PeerId[]; readonly throughIndex: number } | undefined;
@@ -44,7 +44,7 @@ export class PeerRoster {
   }
 
   /**
-   * The servers of the license in force, by rank. Before a license is in force, the servers of the newest known
+   * The servers of the active license, by rank. Before a license is active, the servers of the newest known
    * license.
    */
   get servers(): readonly PeerEndpoint[] {
@@ -57,7 +57,7 @@ export class PeerRoster {
     return [...this.#servers, ...others.map((id) => this.#linkTo(id))].map((link) => this.#reachable.forPeers(link));
   }
 
-  /** A server that the license in force does not name. Its address is left out if its successor has it. */
+  /** A server that the active license does not name. Its address is left out if its successor has it. */
   #linkTo(id: PeerId): PeerEndpoint {
     const known = this.#known.get(id) ?? { id, name: id, rank: unknownRank, addresses: [] };
     const taken = this.#servers.flatMap(({ addresses }) => addresses);
@@ -88,12 +88,12 @@ export class PeerRoster {
     return this.#known.get(id)?.name ?? id;
   }
 
-  /** A server's rank in the license in force. Servers that the license does not name come last. */
+  /** A server's rank in the active license. Servers that the license does not name come last. */
   rankOf(id: PeerId): number {
     return this.#servers.find((server) => server.id === id)?.rank ?? unknownRank;
   }
 
-  /** The role of a server in the configuration in force; undefined before one is known. */
+  /** The role of a server in the active configuration; undefined before one is known. */
   memberOf(id: PeerId): 'voter' | 'learner' | 'none' | undefined {
     if (this.#voters.length === 0) return undefined;
     if (this.#voters.includes(id) && !this.#displaced.includes(id)) return 'voter';
@@ -113,7 +113,7 @@ export class PeerRoster {
     this.#list(servers);
   }
 
-  /** Sets the servers of the license in force. */
+  /** Sets the servers of the active license. */
   licensed(servers: readonly PeerEndpoint[]): void {
     const { ids = [], throughIndex = 0 } = this.#logged ?? {};
     const named = new Set(servers.map(({ id }) => id));

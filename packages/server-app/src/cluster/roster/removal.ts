@@ -6,7 +6,7 @@ export interface RemovalFacts {
   readonly self: PeerId;
   /** The servers of the newest known license; null before a license is known. */
   readonly servers: readonly PeerId[] | null;
-  /** Members of the configuration in force here. */
+  /** Members of the active configuration here. */
   readonly members: readonly PeerId[];
   readonly peers: readonly { readonly id: PeerId; readonly isUp: boolean }[];
   /** Recently refused links, as in `TriadPeers.refusals`. */

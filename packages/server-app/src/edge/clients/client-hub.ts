@@ -40,7 +40,7 @@ export class ClientHub {
   #nextId = 1;
 
   constructor(parts: ClientHubParts) {
-    // A stand-by may get its first message of these types during a failover, when clients wait.
+    // A standby may get its first message of these types during a failover, when clients wait.
     prepareClientMessages(['hello', 'resume', 'checkout', 'checkin', 'heartbeat']);
     this.#parts = parts;
     this.#hellos = new AddressRateLimiter(parts.runtime);
@@ -72,7 +72,7 @@ export class ClientHub {
     };
   }
 
-  /** How long the oldest waiting message has waited, ms; 0 while messages are handled at once. */
+  /** How long the oldest waiting message has waited, ms; 0 while messages are handled immediately. */
   get longestWaitMs(): number {
     return this.#linkParts.inboxes.scheduler.longestWaitMs;
   }

@@ -31,7 +31,7 @@ export interface ClientLink {
   shownLicense?: ShownLicense | undefined;
   /** The client's process; undefined if it has named none. */
   readonly process?: ClientProcess | undefined;
-  /** The stand-by that relays this client; undefined if it is connected to this server. */
+  /** The standby that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;
   /**
    * Whether the client has asked to be relayed while this server is not the leader. It is false for a client that is
@@ -55,7 +55,10 @@ export interface ClientLink {
   beginSession(): void;
   /** Sends a message, or drops it if the connection has ended. */
   send(message: ServerMessage): void;
-  /** Like `send`, for a message that thousands of clients may get at once. It keeps its order, but may leave later. */
+  /**
+   * Like `send`, for a message that thousands of clients may get simultaneously. It keeps its order, but may leave
+   * later.
+   */
   notify(message: ServerMessage): void;
   /** Sends a message that is encoded already. */
   sendText(text: string): void;

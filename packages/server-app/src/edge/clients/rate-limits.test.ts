@@ -186,7 +186,7 @@ it('delays the hellos of an address whose connections end without a session, up 
   expect(late.sent).toMatchObject([{ t: 'welcome' }]);
 });
 
-it('greets any number of short-lived clients at once if they get sessions', { tags: 'slow' }, async () => {
+it('greets any number of short-lived clients simultaneously if they get sessions', { tags: 'slow' }, async () => {
   for (let opened = 0; opened < 3 * perSecond; opened++) {
     const connection = await sayHello();
     expect(connection.sent).toMatchObject([{ t: 'welcome' }]);

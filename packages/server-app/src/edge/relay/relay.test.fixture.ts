@@ -56,7 +56,7 @@ export class TestPeerLink implements PeerLink {
   }
 }
 
-/** A client of the stand-by, with the messages that it received. */
+/** A client of the standby, with the messages that it received. */
 export interface TestClient extends ClientLink {
   readonly received: string[];
 }
@@ -94,11 +94,11 @@ export interface TestServed {
   readonly ends: CloseReason[];
 }
 
-/** A stand-by and a leader, joined by one link. */
+/** A standby and a leader, joined by one link. */
 export interface TestRelays {
   readonly standby: Relays;
   readonly control: Relays;
-  /** From the stand-by, and to it. */
+  /** From the standby, and to it. */
   readonly up: TestPeerLink;
   readonly down: TestPeerLink;
   readonly served: TestServed[];

@@ -34,7 +34,7 @@ describe('a relay', () => {
     for (const { length } of [...test.up.sent, ...test.down.sent]) expect(length).toBeLessThanOrEqual(partBytesMax + 5);
   });
 
-  it("offers the leader's holder fields, although the stand-by's own ledger is behind", () => {
+  it("offers the leader's holder fields, although the standby's own ledger is behind", () => {
     expect(test.standby.hasHolderFields).toBe(true);
     test.up.end();
     expect(test.standby.hasHolderFields).toBe(false);
@@ -45,7 +45,7 @@ describe('a relay', () => {
     expect(test.served).toEqual([]);
   });
 
-  it('is not offered by a stand-by whose leader has an older protocol than the client', () => {
+  it('is not offered by a standby whose leader has an older protocol than the client', () => {
     expect(test.standby.pass({ ...testClient(1), protocol: 99 }, heartbeat)).toBe(false);
   });
 

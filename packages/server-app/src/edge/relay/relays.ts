@@ -17,7 +17,7 @@ export interface RelaysParts extends Pick<RelayLinkOwner, 'accept' | 'onEnded'> 
 }
 
 /**
- * Serves clients that reach only a stand-by (guarantee F5 Relay): the stand-by relays their
+ * Serves clients that reach only a standby (guarantee F5 Relay): the standby relays their
  * messages to the leader, over the authenticated link between the two.
  */
 export class Relays {
@@ -40,13 +40,13 @@ export class Relays {
     });
   }
 
-  /** Whether this server can relay: it is a stand-by, and the leader is linked and serves sessions. */
+  /** Whether this server can relay: it is a standby, and the leader is linked and serves sessions. */
   get isOpen(): boolean {
     return this.#leaderLink !== undefined;
   }
 
   /**
-   * Whether a request that is sent to this server may say whom it is for. A stand-by also relays while its own ledger is
+   * Whether a request that is sent to this server may say whom it is for. A standby also relays while its own ledger is
    * behind, as after a restart, so it asks the leader too.
    */
   get hasHolderFields(): boolean {

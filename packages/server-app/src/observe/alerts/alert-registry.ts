@@ -23,7 +23,7 @@ export const alertEntriesSchema = z.array(
 export type AlertEntry = z.infer<typeof alertEntriesSchema>[number];
 
 export const alertLimits = {
-  /** Alerts of one code that fire at once. Further ones follow as these are resolved. */
+  /** Alerts of one code that fire simultaneously. Further ones follow as these are resolved. */
   firingPerCodeMax: 20,
   /** How many ended alerts are remembered, so that a server which was away does not bring them back. */
   endedMax: 200,

@@ -85,8 +85,8 @@ export class AlertSender {
   }
 
   /**
-   * Sends a test. Resolves to why it failed, if it did. All servers test at once, which exceeds the rate limit of a
-   * chat service, so a short pause that the receiver asks for is waited out.
+   * Sends a test. Resolves to why it failed, if it did. All servers test simultaneously, which exceeds the rate limit
+   * of a chat service, so a short pause that the receiver asks for is waited out.
    */
   async test(channel: AlertChannel): Promise<string | undefined> {
     const { runtime, self } = this.#parts;

@@ -41,7 +41,7 @@ interface ReadServer
   readonly reports: { brief(): Promise<StatusReport> };
 }
 
-/** Reads a server's state for metrics. A stand-by asks no peer, so it answers at once even if the leader is lost. */
+/** Reads a server's state for metrics. A standby asks no peer, so it answers immediately even if the leader is lost. */
 export async function readServer({
   runtime,
   status,

@@ -66,7 +66,7 @@ function currentSeries({ changes, nowMs }: ElectionFacts): readonly ControlChang
   return series;
 }
 
-/** Looks at the servers that have lost control first. Stand-bys can depose a leader only by failing together. */
+/** Looks at the servers that have lost control first. Standbys can depose a leader only by failing together. */
 function likelyCause(series: readonly ControlChange[], facts: ElectionFacts): string {
   const { servers, nowMs, timing, isLogShared } = facts;
   const lastLosses = series.filter((one) => series.find((other) => loserOf(other) === loserOf(one)) === one);

@@ -58,7 +58,7 @@ function twoHistories(servers: readonly ServerWithFacts[]): Histories | undefine
   const sides = [one, other].sort((a, b) => a.length - b.length);
   const sharedIndex = Math.min(...one.flatMap(({ facts }) => facts?.history?.others.map((o) => o.sharedIndex) ?? []));
   const text = `The servers' logs diverged after entry ${sharedIndex}, so seats may be granted twice.`;
-  // A server in control has a quorum, also if its stand-by is of a release that compares no histories.
+  // A server in control has a quorum, also if its standby is of a release that compares no histories.
   const known = sides.map((side) => ({
     names: side.map(({ name }) => name),
     hasQuorum: side.length > 1 || isServing(side),

@@ -18,7 +18,7 @@ export interface TriadFacts {
   readonly timing: ConsensusTiming;
   /** What the leader had applied before it asked the others; 0 without a leader. */
   readonly leaderIndex: number;
-  /** What the leader knows of its stand-bys; empty without a leader. */
+  /** What the leader knows of its standbys; empty without a leader. */
   readonly followers: readonly Pick<ConsensusPeerStatus, 'id' | 'hasMatchedTerm'>[];
   /** With a shared log, servers need no links to elect a leader. */
   readonly isLogShared: boolean;
@@ -73,7 +73,7 @@ function takesPart(server: KnownServer | undefined): boolean {
   return server.trouble === null && !isDiskSlow && isConnectable;
 }
 
-/** Why a stand-by could not acknowledge the leader's next entry at once. */
+/** Why a standby could not acknowledge the leader's next entry immediately. */
 function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnmatched: boolean): readonly Notice[] {
   if (server?.state !== 'standby') return [];
   if (server.isConfirmed === false)

@@ -6,7 +6,7 @@ import type { AddressFindings } from '../watchers/address-check.ts';
 /** The facts of a server that answers, for a report. */
 export interface KnownServer extends ServerFacts, AddressFindings {}
 
-/** The notices about one server. `inForce`: the hash of the license in force; null if that is not known for sure. */
+/** The notices about one server. `inForce`: the hash of the active license; null if that is not known for sure. */
 export function noticesOfServer(server: KnownServer, inForce: string | null): readonly Notice[] {
   const { noticeDetails, licenseHash, closed, refusal } = server;
   // A server that still reads the log compares its file with an earlier license.

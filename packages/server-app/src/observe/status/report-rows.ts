@@ -64,7 +64,7 @@ function returnsInReport({ left, untilMs }: NonNullable<PoolView['earlyReturns']
 
 /** What only the leader knows of a grant. */
 interface LeaderFacts {
-  /** The name of the stand-by that relays its client. */
+  /** The name of the standby that relays its client. */
   readonly relayedBy?: string | undefined;
   /** The license time at which an *ending* grant is free at the latest. */
   readonly endingUntilMs?: number | undefined;

@@ -19,7 +19,7 @@ export interface ServerSurveyParts extends Pick<ServerContext, 'ledger' | 'calls
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf'>;
   /** If absent, the servers' addresses are not checked. */
   readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
-  /** How many clients each stand-by relays to this server. */
+  /** How many clients each standby relays to this server. */
   readonly relayed: () => ReadonlyMap<PeerId, number>;
 }
 
@@ -38,7 +38,7 @@ export interface Survey {
 
 /** How long a report waits for a server, ms: longer than consensus does, so a server that keeps its role is not lost. */
 export const serverWaitMs = (timing: ConsensusTiming): number => timing.electionTimeoutMaxMs + 500;
-/** The longest wait for a stand-by that consensus has lost, ms. Clients would time out behind several full waits. */
+/** The longest wait for a standby that consensus has lost, ms. Clients would time out behind several full waits. */
 const lostServerWaitMsMax = 1_500;
 
 /** Asks the servers of the triad for their facts. */

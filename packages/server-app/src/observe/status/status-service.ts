@@ -240,7 +240,7 @@ export class StatusService {
       paths,
       timing: this.#parts.timing,
       leaderIndex: isFresh ? (before?.appliedIndex ?? 0) : 0,
-      // The answers took a round trip, in which a new leader has heard from its stand-bys.
+      // The answers took a round trip, in which a new leader has heard from its standbys.
       followers: isFresh ? (status.consensus?.status().peers ?? []) : [],
       isLogShared: before?.localLog === undefined,
     });

@@ -7,7 +7,7 @@ import { staleRuleNotices } from './stale-rule-notices.ts';
 
 export interface TermNoticesParts {
   readonly ledger: Pick<Ledger, 'license' | 'policy' | 'superseded' | 'overReserved'>;
-  /** Rewords the advice of the notices about the licenses in force. */
+  /** Rewords the advice of the notices about the active licenses. */
   readonly adviceFor?: (notice: Notice) => string | undefined;
 }
 

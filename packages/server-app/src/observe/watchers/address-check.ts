@@ -15,7 +15,7 @@ const waitMs = 300;
 
 /** The refusals that new connections to a running server meet. */
 export interface AddressFindings {
-  /** Its addresses at which nothing listens. */
+  /** Its addresses that refuse connections. */
   readonly closed: readonly string[];
   /** Set if no address takes a connection, and the certificate at one is refused. */
   readonly refusal?: ReportedFailure | undefined;

@@ -5,7 +5,7 @@ import type { PathFacts } from '../../cluster/replica/server-facts.ts';
 /** A fault counts once this many checks in a row have met it, because a single check may have met a busy server. */
 const checksInRow = 3;
 
-/** The failures that count only at an address that has answered before. Refusals are reported at once. */
+/** The failures that count only at an address that has answered before. Refusals are reported immediately. */
 const lastingReasons: ReadonlySet<LinkFailureReason> = new Set(['timeout', 'silent', 'other']);
 
 /** The outcome of a new connection to one address of a peer. */

@@ -15,14 +15,14 @@ const lastingMs = 3 * 60_000;
  * even if it could.
  */
 const gapMs = 2 * 60_000;
-/** A client's messages count after this long, ms. It uses a near stand-by also while it dials a distant leader. */
+/** A client's messages count after this long, ms. It uses a near standby also while it dials a distant leader. */
 const diallingMs = 5_000;
 
 /** Behind a proxy a client stays where the proxy has sent it, also after a failback, and no firewall is to blame. */
 export const choosesServer = ({ isProxied }: { readonly isProxied?: boolean | undefined }): boolean =>
   isProxied !== true;
 
-/** Detects that a stand-by has relayed messages of clients to this server for minutes. */
+/** Detects that a standby has relayed messages of clients to this server for minutes. */
 export class RelayWatch {
   readonly #parts: Parts;
   readonly #periods = new Map<PeerId, { term: number; sinceMs: number; lastMessageMs: number }>();
@@ -33,7 +33,7 @@ export class RelayWatch {
     this.#parts = parts;
   }
 
-  /** A message of a client has come through this stand-by. */
+  /** A message of a client has come through this standby. */
   received(client: ClientLink, relay: PeerId): void {
     const { runtime, status } = this.#parts;
     const term = status.consensus?.status().term ?? 0;
@@ -46,7 +46,7 @@ export class RelayWatch {
     else this.#periods.set(relay, { term, sinceMs: nowMs, lastMessageMs: nowMs });
   }
 
-  /** `relayed`: how many clients each stand-by relays now. */
+  /** `relayed`: how many clients each standby relays now. */
   notices(relayed: ReadonlyMap<PeerId, number>): readonly Notice[] {
     const { runtime, roster, self } = this.#parts;
     return [...this.#periods].flatMap(([id, { sinceMs, lastMessageMs }]) => {

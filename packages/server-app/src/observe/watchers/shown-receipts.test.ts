@@ -42,7 +42,7 @@ it('counts a receipt with a lower number from after a recovery', async () => {
   expect(await proofsAmong({ records: 9, atMs: nowMs - 1 }, { records: 5, atMs: nowMs })).toEqual([9, 5]);
 });
 
-it.for([0, 900])('counts a later record although license time stood still, or was reset by %i days', async (days) => {
+it.for([0, 900])('counts a later record although license time was stalled, or was reset by %i days', async (days) => {
   expect(await proofsAmong({ records: 5, atMs: nowMs + days * dayMs }, { records: 9, atMs: nowMs })).toEqual([5, 9]);
 });
 

@@ -93,7 +93,7 @@ export class BorrowService {
   }
 
   /**
-   * Whether a license of the token names a server of the license in force. A reload exchanges one server at a time, so
+   * Whether a license of the token names a server of the active license. A reload exchanges one server at a time, so
    * this recognises older licenses of this triad, and none of another customer.
    */
   #isOfThisTriad(licenses: readonly string[]): boolean {

@@ -18,7 +18,7 @@ interface Period {
 }
 
 /**
- * A monotonic clock that leaves out this server's own stalls. The hold timers use it to measure a client's silence
+ * A monotonic clock that leaves out this server's own stalls. The reclaim timers use it to measure a client's silence
  * (guarantee L3 Hold). A stall longer than `marginMs` is left out as a whole; the margin covers shorter ones. Each
  * reading checks for a stall, so that the first timer after a stall does not mistake it for silence.
  *

@@ -80,8 +80,8 @@ export class ClientActivity {
   }
 
   /**
-   * The time until the seats of an *ending* grant are free at the latest, ms. The hold of a client that has stopped
-   * responding began before the grant was ending, and a client that returns acknowledges the end.
+   * The time until the seats of an *ending* grant are free at the latest, ms. The reclaim timeout of a client that has
+   * stopped responding began before the grant was ending, and a client that returns acknowledges the end.
    */
   freeInMs(grant: GrantView): number {
     const { ledger, holds } = this.#parts;
@@ -93,7 +93,7 @@ export class ClientActivity {
 
   /**
    * The longest silence of a healthy client, ms. A client sends a heartbeat in each quarter of its lease, and
-   * reconnects at once if it has lost its connection.
+   * reconnects immediately if it has lost its connection.
    */
   #normalSilenceMs(session: string): number {
     const { ledger, table } = this.#parts;

@@ -14,7 +14,7 @@ async function holder() {
   return { triad, ann };
 }
 
-it('the hold applies if the release on disconnect fails', async () => {
+it('the reclaim timeout applies if the release on disconnect fails', async () => {
   const { triad, ann } = await holder();
   const viewer = await ann.hold({ feature: 'viewer' });
   triad.log.fail('disconnect');

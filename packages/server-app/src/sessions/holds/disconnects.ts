@@ -15,7 +15,7 @@ export function releaseIfClosed({ table, ledger, propose, logger }: DisconnectPa
   if (record?.state !== 'closed') return;
   if (!ledger.grantsOf(session).some(({ reclaim }) => reclaim === 'disconnect')) return;
   propose({ kind: 'disconnect', session, epoch: record.epoch }).catch((error: unknown) => {
-    // The hold timer reclaims these grants later.
+    // The reclaim timer reclaims these grants later.
     logger.debug('could not release grants after a disconnect', { session, code: errorCode(error) });
   });
 }

@@ -16,7 +16,7 @@ async function revoked(feature: string, options: TriadOptions = {}) {
   return { triad, ann, grant, ageMs: () => triad.runtime.monotonic() - revokedMs };
 }
 
-it('the hold of an ending grant includes the lease extension', async () => {
+it('the reclaim timeout of an ending grant includes the lease extension', async () => {
   const { triad, grant } = await revoked('cad', { server: { returnMsOfClient: 3_000 } });
   await expectEnd(triad, grant, holdMs + 12_000);
 });
@@ -79,7 +79,7 @@ it('a restarted server that has become the leader takes the age of an end from a
   await expectEnd(triad, grant, camHoldMs - ageMs());
 });
 
-it('a single server that has restarted begins the hold anew', { tags: 'slow' }, async () => {
+it('a single server that has restarted begins the reclaim timeout anew', { tags: 'slow' }, async () => {
   const { triad, ann, grant } = await revoked('cad');
   await triad.pass(3_000);
   await triad.failOver();

@@ -65,7 +65,7 @@ it('the announcement applies to one binding', async () => {
   await expectTimeout(triad, grant);
 });
 
-it('the hold applies if the session can not be ended', async () => {
+it('the reclaim timeout applies if the session can not be ended', async () => {
   const { triad, ann, grant } = await exitingHolder();
   triad.log.fail('goodbye');
   ann.link.close();

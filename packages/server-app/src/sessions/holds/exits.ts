@@ -20,7 +20,7 @@ export function endIfExited({ table, inFlight, ledger, propose, logger }: ExitPa
   const seq = view.lastSeq + 1;
   // With the epoch of the closed connection, the ledger refuses it if the session has been resumed.
   propose({ kind: 'goodbye', session, seq, awaited: seq, attempt: 1, epoch: record.epoch }).catch((error: unknown) => {
-    // The hold timer reclaims the session later.
+    // The reclaim timer reclaims the session later.
     logger.debug('could not end the session of an exited process', { session, code: errorCode(error) });
   });
 }

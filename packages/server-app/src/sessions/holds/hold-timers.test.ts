@@ -77,7 +77,7 @@ describe('after an election', () => {
     expect(triad.ledger.grantsOf(ann.session)).toMatchObject(grants.map(({ id }) => ({ id })));
   });
 
-  it('the hold of a client that has resumed counts from its last message', async () => {
+  it('the reclaim timeout of a client that has resumed counts from its last message', async () => {
     const { triad, ann, grant } = await holder();
     triad.endTerm();
     await triad.serving();

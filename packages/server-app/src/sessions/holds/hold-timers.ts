@@ -136,7 +136,10 @@ export class HoldTimers {
     void this.#reclaim(watch, holdMs, 'crashed');
   }
 
-  /** Starts the hold of an *ending* grant, which occupies its seats until it is acknowledged or the hold has passed. */
+  /**
+   * Starts the reclaim timeout of an *ending* grant, which occupies its seats until it is acknowledged or the reclaim
+   * timeout has passed.
+   */
   watchEnding(grant: string, holdMs: number): void {
     const watch = this.#endings.get(grant) ?? { grant, atMs: 0, heapIndex: -1 };
     this.#endings.set(grant, watch);

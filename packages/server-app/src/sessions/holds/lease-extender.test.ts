@@ -11,7 +11,9 @@ const leaseMs = 60_000;
 const holdMs = 73_000;
 const stepMs = 10_000;
 
-/** The license's longest hold before and after a reload, and the hold of the only session. Default: `holdMs`. */
+/**
+ * The license's longest hold before and after a reload, and the reclaim timeout of the only session. Default: `holdMs`.
+ */
 interface Holds {
   readonly fromMs?: number;
   readonly toMs?: number;

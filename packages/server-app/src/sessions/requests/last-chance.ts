@@ -23,7 +23,7 @@ interface LastChanceParts extends Pick<MemberContext, 'ledger'> {
 
 /** The last chance of one request. */
 interface Chance {
-  /** What the request has to wait for; undefined if it can be proposed at once. */
+  /** What the request has to wait for; undefined if it can be proposed immediately. */
   readonly ready: Promise<void> | undefined;
   /** Called once the request is answered. Until then, its seats count in the forecasts for other requests. */
   end(): void;
@@ -91,7 +91,7 @@ export class LastChance {
     return undefined;
   }
 
-  /** A checkout that may wait takes its place in the queue at once, and a new license serves the queue. */
+  /** A checkout that may wait takes its place in the queue immediately, and a new license serves the queue. */
   #canQueue(link: ClientLink, message: SeatRequest): boolean {
     if (message.t !== 'checkout' || (message.waitMs ?? 0) === 0) return false;
     // Together with the requests in flight, its count may exceed the license, although it can be queued by itself.

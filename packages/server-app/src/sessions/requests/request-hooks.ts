@@ -14,9 +14,9 @@ export interface KeyRules {
   denied(link: ClientLink, denial: Denial): void;
 }
 
-/** A source of newer licenses, which is asked when the license in force does not suffice. */
+/** A source of newer licenses, which is asked when the active license does not suffice. */
 export interface LicenseSource {
-  /** Resolves once a newer license is in force, if there is one. Resolves soon, and never rejects. */
+  /** Resolves once a newer license is active, if there is one. Resolves soon, and never rejects. */
   beforeDenial(): Promise<void>;
   /** Called instead for a checkout that will be queued. */
   onQueued(): void;

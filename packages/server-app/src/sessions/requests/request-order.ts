@@ -8,7 +8,8 @@ export class RequestOrder {
 
   /**
    * Returns a request's wait for `ready` and for the session's earlier requests; undefined if it need not wait. The
-   * caller awaits it at once. Then it calls `leave` and proposes, without another `await`, or the next request overtakes.
+   * caller awaits it immediately. Then it calls `leave` and proposes, without another `await`, or the next request
+   * overtakes.
    */
   enter(session: string, ready: Promise<void> | undefined): Promise<unknown> | undefined {
     const earlier = this.#newest.get(session);

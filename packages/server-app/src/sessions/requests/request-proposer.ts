@@ -101,7 +101,7 @@ export class RequestProposer {
     };
   }
 
-  /** Returns whether `version` of the ledger is in force. If it is not, this sends the client `NOT_READY`. */
+  /** Returns whether `version` of the ledger is active. If it is not, this sends the client `NOT_READY`. */
   isInForce(
     link: ClientLink,
     id: number,
@@ -141,7 +141,7 @@ export class RequestProposer {
     const { ledger, queue, shares } = this.#parts;
     const { feature, more = [] } = message;
     const features = [feature, ...more.map((item) => item.feature)];
-    // A client that may not wait is granted or denied at once: its sequence number has to be used either way.
+    // A client that may not wait is granted or denied immediately: its sequence number has to be used either way.
     const mayWait = (name: string) => shares.mayWait(link.limitKey, name);
     const waitMs = message.waitMs !== undefined && features.every(mayWait) ? message.waitMs : 0;
     const context = this.contextOf(features, link);

@@ -5,7 +5,7 @@ import type { TestTriad } from './test-triad.ts';
 export const cam = { name: 'cam', count: 1, leaseSeconds: 20 } as const;
 export const camHoldMs = 25_000;
 
-/** The time that messages and commits in flight may take, and the pause between two checks of the hold timers. */
+/** The time that messages and commits in flight may take, and the pause between two checks of the reclaim timers. */
 const inFlightMs = 50;
 const pollMs = 200;
 

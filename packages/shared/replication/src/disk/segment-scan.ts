@@ -12,7 +12,7 @@ import {
 
 /** Segments are read in windows of this size; a single record may be larger. */
 const windowBytes = 1_024 * 1_024;
-/** The largest unit that a disk may lose at once. */
+/** The largest unit that a disk may lose at a time. */
 const pageBytes = 4_096;
 
 /** A record of a batch. The batch counts only with its footer. */

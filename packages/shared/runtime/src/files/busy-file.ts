@@ -21,7 +21,7 @@ export interface BusyFileOptions {
  * Repeats a call that reads, renames or removes the file at `path`. Windows refuses such calls while another program
  * has the file open, and virus scanners, indexers and backups open every new file for a moment.
  *
- * @throws `STORE_IN_USE` after {@link busyFileMsMax}, and all other errors of `call` at once.
+ * @throws `STORE_IN_USE` after {@link busyFileMsMax}, and all other errors of `call` immediately.
  */
 export async function retryWhileBusy<Value>(
   path: string,

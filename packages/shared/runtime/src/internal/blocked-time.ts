@@ -61,7 +61,7 @@ export class BlockedTime {
   }
 }
 
-/** A long timeout checks its thread only this many times, because thousands of connections may wait at once. */
+/** A long timeout checks its thread only this many times, because thousands of connections may wait simultaneously. */
 const checksMax = 20;
 
 /** A timeout for an answer, which leaves out the time in which this thread was blocked. */

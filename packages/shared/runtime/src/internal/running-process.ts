@@ -36,7 +36,7 @@ export function parseStat(stat: string): ProcessStat {
 
 /**
  * Looks up a process. Returns undefined if it has ended, also if it is a zombie, which a container without an init
- * keeps for good. `startTicks` tells a process from a later one with its id, and is known only where `/proc` shows it.
+ * keeps forever. `startTicks` tells a process from a later one with its id, and is known only where `/proc` shows it.
  */
 export function runningProcess(pid: number, calls: ProcessCalls): { readonly startTicks?: string } | undefined {
   // Wine shows the `/proc` of Linux, whose ids belong to other processes.

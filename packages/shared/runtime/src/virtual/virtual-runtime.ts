@@ -24,13 +24,13 @@ export interface VirtualRuntime extends Runtime {
   readonly isAlive: boolean;
   readonly isPaused: boolean;
   /**
-   * Runs `callback` on the process's event loop: at once if it is idle, after its current work if it is busy, after
+   * Runs `callback` on the process's event loop: immediately if it is idle, after its current work if it is busy, after
    * `resume` if it is paused, and never if it was killed.
    */
   deliver(callback: () => void): void;
   /**
-   * Charges the current callback `forMs` of true time. The process's own clocks advance at once. Its timers and other
-   * events wait in order, as in a busy event loop.
+   * Charges the current callback `forMs` of true time. The process's own clocks advance immediately. Its timers and
+   * other events wait in order, as in a busy event loop.
    */
   work(forMs: number): void;
   /** The remaining work, in true time. Frames sent now are delayed by this much. */

@@ -40,7 +40,7 @@ it('shares one hanging lookup, uses the previous answer meanwhile, and then take
   expect(await ask()).toBe('127.0.0.2');
 });
 
-it('keeps the answer of a lookup that its caller gave up, and does not ask a slow resolver again at once', async () => {
+it('keeps the answer of a lookup that its caller gave up, and does not ask a slow resolver again immediately', async () => {
   const { world, pending, ask } = cacheOnResolver();
   const asked = ask('a.test', { lookupMsMax: 2_000 }).catch(lookupFailureOf);
   await world.run({ forMs: 5_000 });
@@ -67,7 +67,7 @@ it('forgets the oldest name beyond its limit', { tags: 'slow' }, async () => {
   expect(await answered(failure, '1.test')).toBe('127.0.0.1');
 });
 
-it('prefetches a name at once only if the resolver is known to be quick', async () => {
+it('prefetches a name immediately only if the resolver is known to be quick', async () => {
   const { world, runtime, cache, pending, answered } = cacheOnResolver();
   cache.prefetch('b.test', runtime);
   expect(pending).toHaveLength(0);

@@ -43,7 +43,7 @@ it('tries both families', async () => {
   expect(await dial('127.0.0.1', '::1', '127.0.0.1')).toBe('127.0.0.1');
 });
 
-it('reports that nothing listens if every address refuses', async () => {
+it('reports that the connection was refused if every address refuses', async () => {
   await expect(dial('127.0.0.1', '127.0.0.2', '127.0.0.3')).rejects.toMatchObject({ code: 'DIAL_REFUSED' });
 });
 

@@ -124,6 +124,8 @@ export class Calendar {
   }
 }
 
-/** To two decimals. Use while license time stood still counts at one moment, and must not lift a mean above the peak. */
+/**
+ * To two decimals. Use while license time was stalled counts at one moment, and must not lift a mean above the peak.
+ */
 export const meanOf = (levelMs: number, ms: number, peak: number): number =>
   ms > 0 ? Math.min(peak, Math.round((100 * levelMs) / ms) / 100) : 0;

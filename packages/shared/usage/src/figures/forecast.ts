@@ -28,7 +28,7 @@ interface Week {
 }
 
 /**
- * Forecasts the count that serves a share of the requests at once. Growth is continued, but a decline is not.
+ * Forecasts the count that serves a share of the requests immediately. Growth is continued, but a decline is not.
  *
  * @param byWeek The requests of each week, by their need.
  */

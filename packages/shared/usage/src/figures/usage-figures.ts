@@ -25,7 +25,7 @@ export const periodRowsMax = 500_000;
 /** A summary with more periods in which a feature was used is refused. They take a few hundred bytes of memory each. */
 export const usedPeriodsMax = 1_500_000;
 
-/** The percentage of requests that should get a seat at once. */
+/** The percentage of requests that should get a seat immediately. */
 const defaultTarget = 99;
 
 /** What a summary shows of a tally. */

@@ -45,7 +45,7 @@ export interface DirectoryReader extends Required<Omit<UsageReader, 'estimate'>>
   summary(query: SummaryQuery): Promise<Usage>;
   /**
    * Visits the records of a time in order, without reading the files before it. First come the license, the policy, the
-   * grants and the waits that were in force at the start of its first file, then that file's earlier records. Dates
+   * grants and the waits that were active at the start of its first file, then that file's earlier records. Dates
    * that a reset of license time has undone are corrected.
    */
   replay(query: ReplayQuery, visit: (record: UnchainedRecord) => void): Promise<void>;

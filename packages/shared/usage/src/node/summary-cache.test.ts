@@ -163,7 +163,7 @@ describe('summaries of finished files', () => {
     expect(await summary()).toEqual(whole);
   });
 
-  it('forget the names of deleted files, and keep what was in force after them', { tags: 'slow' }, async () => {
+  it('forget the names of deleted files, and keep what was active after them', { tags: 'slow' }, async () => {
     const { summary, files, pathOf, reader } = await recorded();
     const before = await summary({ from: '2026-10-22' });
     await rm(files[0]!);
@@ -173,7 +173,7 @@ describe('summaries of finished files', () => {
     expect(await summary({ from: '2026-10-22' })).toEqual(before);
   });
 
-  it('are made again after an upgrade from 0.4.0, but keep what was in force before the oldest file', {
+  it('are made again after an upgrade from 0.4.0, but keep what was active before the oldest file', {
     tags: 'slow',
   }, async () => {
     const { summary, files, summaryOf } = await recorded();

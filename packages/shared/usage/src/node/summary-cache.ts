@@ -204,7 +204,7 @@ export class SummaryCache {
 
   /**
    * The state before the oldest file. If retention has deleted the files before it, the summaries still have that state.
-   * Otherwise the server knows what is in force, which was so throughout unless the record has a change.
+   * Otherwise the server knows what is active, which was so throughout unless the record has a change.
    */
   async #firstState(file: Listed): Promise<TrackerState> {
     const { first } = file;
@@ -276,7 +276,7 @@ export class SummaryCache {
   }
 }
 
-/** The shifts of the records from `first` up to `next`, including the one that is in force at the start. */
+/** The shifts of the records from `first` up to `next`, including the one that is active at the start. */
 function shiftsBetween(shifts: readonly Shift[], first: number, next = Number.POSITIVE_INFINITY): readonly Shift[] {
   const before = shifts.findLast(([n]) => n < first);
   return [

@@ -31,7 +31,7 @@ const headerSchema = z.object({
   lacksPeople: z.boolean().optional(),
   /** A digest of the corrections of its records' dates, which a later reset of license time changes. */
   shifts: z.string().optional(),
-  /** What the server knows to be in force was considered for the state before the file. */
+  /** What the server knows to be active was considered for the state before the file. */
   isSeeded: z.boolean(),
   /** The time that it covers: from the last record of the previous file to its own last record. Null: none. */
   span: z.object({ fromMs: z.number(), toMs: z.number() }).nullable(),

@@ -76,7 +76,7 @@ function priceOfChange(use: FeatureUse, { recommended }: Recommendation, price: 
   return centsPerYear === 0 ? {} : { centsPerYear };
 }
 
-/** A purchase is due at once. Anything else is decided when the feature expires. */
+/** A purchase is due immediately. Anything else is decided when the feature expires. */
 function decisionOf(
   use: FeatureUse,
   { action, reason }: Recommendation,

@@ -58,7 +58,7 @@ export class SeatEstimate {
     this.features = features.filter((use) => this.#pools.has(rowKey(use.pool ?? use))).map(({ feature }) => feature);
   }
 
-  /** Adds the next record. Begin with the license, the grants and the waits that were in force at the start. */
+  /** Adds the next record. Begin with the license, the grants and the waits that were active at the start. */
   take(record: PlacedRecord): void {
     const atMs = Date.parse(record.at);
     if (record.lostMs !== undefined)

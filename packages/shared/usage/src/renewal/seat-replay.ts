@@ -3,7 +3,7 @@ import type { TimeSpan } from '../records/selection.ts';
 import { HoldTimes } from '../tracking/hold-times.ts';
 import { nameLimits } from '../tracking/names.ts';
 
-/** A request for seats of the pool that was not granted at once. `count` is in seats or tokens of the pool. */
+/** A request for seats of the pool that was not granted immediately. `count` is in seats or tokens of the pool. */
 export interface Wish {
   readonly user: string;
   readonly host: string;

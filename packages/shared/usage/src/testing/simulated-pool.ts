@@ -21,8 +21,8 @@ type Listener = (
 ) => void;
 
 /**
- * Serves requests from a pool, and returns the percentage that got a seat at once. It shares no code with the model:
- * delayed work ends later, and denied work is lost.
+ * Serves requests from a pool, and returns the percentage that got a seat immediately. It shares no code with the
+ * model: delayed work ends later, and denied work is lost.
  */
 export function serve(requests: readonly Request[], seats: number, listen?: Listener): number {
   /** Checkins and retries. The next is last. */

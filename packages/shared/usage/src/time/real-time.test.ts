@@ -120,7 +120,7 @@ describe('an outage', () => {
   });
 });
 
-it('a step of running servers counts for nobody, and the time in which license time stands still counts', async () => {
+it('a step of running servers counts for nobody, and the time in which license time is stalled counts', async () => {
   const story = begin(1)
     .hold([1, 12], 'ana', 'cad', { seats: 1 })
     .hold([1, 12], 'ben', 'cad', { ...borrow(99), seats: 1 })

@@ -9,7 +9,7 @@ const jitterMs = 500;
 /** If the record of a wrong step is gone, only gaps up to this length can be outages. */
 const outageMsMax = 35 * dayMs;
 
-/** By how much license time ran ahead of running time at a record: negative if it stood still or was reset. */
+/** By how much license time ran ahead of running time at a record: negative if it was stalled or was reset. */
 export function gapMsOf(record: UnchainedRecord): number {
   if (record.kind !== 'clock' && record.kind !== 'timeReset') return 0;
   const gapMs = Date.parse(record.at) - Date.parse(record.from) - (record.kind === 'clock' ? record.ranMs : 0) || 0;

@@ -274,7 +274,7 @@ function deniedRequest(denial: Denial, gauge: Gauge, now: Moment): Unmet {
   return request;
 }
 
-/** Counts a new request that gets no seat at once, and assumes a hold for it. */
+/** Counts a new request that gets no seat immediately, and assumes a hold for it. */
 function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, { atMs, lost }: Moment): Unmet {
   const { totals, terms, shortages, unmet } = gauge.pool;
   const seats = seatsAsked(request, gauge);
@@ -288,7 +288,10 @@ function addShortRequest(request: Pick<Denial, 'user' | 'count'>, gauge: Gauge, 
   return { need, endMs };
 }
 
-/** The seats that would be in use with a request, had all been served at once. The real count was too low in any case. */
+/**
+ * The seats that would be in use with a request, had all been served immediately. The real count was too low in any
+ * case.
+ */
 function needOf(pool: Gauge, seats: number, atMs: number): number {
   const capacity = capacityOf(pool);
   // If the free seats had been enough, they were reserved for others.

@@ -71,7 +71,7 @@ export class Gauge implements Reading {
    * missing. Shares are measured by it, so they never add up to more than the pool's use.
    */
   shareClockMs = 0;
-  /** The time that this tracker has counted while license time stood still. */
+  /** The time that this tracker has counted while license time was stalled. */
   stalledMs = 0;
   series: SeriesWriter | undefined;
   readonly #stretch: GaugeOptions['stretch'];

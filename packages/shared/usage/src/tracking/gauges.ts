@@ -116,7 +116,7 @@ export class Gauges {
     this.#stretch &&= { ...this.#stretch, opened: this.#stretch.opened.filter((gauge) => !idle.has(gauge)) };
   }
 
-  /** Puts other licenses in force. A row that they lack has no seats, unless its next record says otherwise. */
+  /** Puts other licenses into effect. A row that they lack has no seats, unless its next record says otherwise. */
   reload(files: readonly string[], atMs: number): void {
     this.license(files, atMs);
     if (!licensedRows(files)?.length) return;
@@ -145,7 +145,7 @@ export class Gauges {
     this.#follow(atMs, false);
   }
 
-  /** Applies what the license changes by itself, up to and including `atMs`. */
+  /** Applies what the license changes automatically, up to and including `atMs`. */
   followTo(atMs: number): void {
     while (this.#changeMs <= atMs) this.#follow(this.#changeMs, true);
   }

@@ -74,7 +74,7 @@ export class Needs {
   }
 }
 
-/** The need of a request that was not served at once, and by how much the pool fell short of it: at least 1. */
+/** The need of a request that was not served immediately, and by how much the pool fell short of it: at least 1. */
 export interface Shortfall {
   readonly need: number;
   readonly lacking: number;

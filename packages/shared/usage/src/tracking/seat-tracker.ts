@@ -55,7 +55,7 @@ export class SeatTracker {
     if (gauge !== pool) gauge.note(atMs);
   }
 
-  /** Counts all time up to `atMs`, and goes on with the groups and the totals that are now in force. */
+  /** Counts all time up to `atMs`, and goes on with the groups and the totals that are now active. */
   settle(atMs: number): void {
     for (const holding of this.#holdings.all) {
       settle(holding, atMs);

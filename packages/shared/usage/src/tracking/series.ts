@@ -78,7 +78,7 @@ export class SeriesWriter {
     } while (atMs < toMs);
   }
 
-  /** Adds a state that lasted for `ms` while license time stood still. */
+  /** Adds a state that lasted for `ms` while license time was stalled. */
   addAt(atMs: number, ms: number, reading: Reading): void {
     this.add(atMs, atMs, reading);
     const bucket = this.at(atMs);

@@ -4,7 +4,7 @@ import { type LostTime, lostMsOf } from './lost-time.ts';
 /** A hold is long once it has outlasted a working day. */
 const longHoldMs = 10 * 3_600_000;
 
-/** Requests that got no seat at once, with the times of the first and the last. */
+/** Requests that got no seat immediately, with the times of the first and the last. */
 export interface Blocked {
   readonly requests: number;
   readonly firstMs: number;
@@ -34,7 +34,10 @@ export interface LongHold extends Blocked {
   readonly sinceMs: number;
 }
 
-/** The requests to a pool that got no seat at once. Holders look them up, so that a denial need not visit all holders. */
+/**
+ * The requests to a pool that got no seat immediately. Holders look them up, so that a denial need not visit all
+ * holders.
+ */
 export class Shortages {
   readonly #all: Shortage[] = [];
   /** The positions of each user's requests. */

@@ -25,7 +25,7 @@ export interface ChargedGroups {
   readonly toMs: number;
 }
 
-/** What is in force after a record: all that the figures of later records depend on. It is plain JSON. */
+/** What is active after a record: all that the figures of later records depend on. It is plain JSON. */
 export interface TrackerState {
   /** The number and the time of that record. Undefined before the first. */
   readonly last?: { readonly n: number; readonly atMs: number; readonly writtenMs?: number | undefined } | undefined;
@@ -59,7 +59,7 @@ export interface TrackerState {
 
 export const initialState: TrackerState = { gauges: [], held: [], queue: [], consumed: [] };
 
-/** What a server knows to be in force. It stands in for records that retention has deleted. */
+/** What a server knows to be active. It stands in for records that retention has deleted. */
 export interface InForce {
   /** The signed files. */
   readonly licenses?: readonly string[] | undefined;
@@ -70,7 +70,7 @@ export interface InForce {
   readonly owners: readonly (Versioned & { readonly user: string; readonly sinceMs: number })[];
 }
 
-/** The state before the first record of a file, if nothing is known but what was in force at `atMs`. */
+/** The state before the first record of a file, if nothing is known but what was active at `atMs`. */
 export function stateOf({ licenses, policy, members, owners }: InForce, atMs: number): TrackerState {
   const gauges = new Gauges([]);
   for (const seat of owners) if (seat.sinceMs < atMs) gauges.pool(seat, atMs).owners.add(seat.user);

@@ -61,7 +61,7 @@ export class Tracker {
   #firstMs: number | undefined;
   /** Whether the servers log their running time. */
   #hasClock: boolean;
-  /** Whether earlier totals have the licensed counts that are in force. */
+  /** Whether earlier totals have the licensed counts that are active. */
   #areCountsNoted: boolean;
   #untidyRecords = 0;
   #isOpen = false;
@@ -232,7 +232,7 @@ export class Tracker {
     this.#lose(lostIn(toMs - fromMs), lostIn(Math.max(0, toMs - Math.max(fromMs, span.fromMs))));
   }
 
-  /** Counts time that passed while license time stood still. */
+  /** Counts time that passed while license time was stalled. */
   #stall(atMs: number, ms: number): void {
     for (const gauge of this.#books.gauges.busy) if (gauge.pool === gauge) gauge.stall(atMs, ms);
     const lost = { seatsMs: -ms, borrowsMs: -ms };

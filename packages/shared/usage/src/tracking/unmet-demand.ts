@@ -5,11 +5,11 @@ import { firstWhere } from './shortages.ts';
 /** A client that asks again this soon after a denial repeats its request, however short the holds are. */
 const retryMs = 3_600_000;
 
-/** A request that got no seat at once. */
+/** A request that got no seat immediately. */
 export interface Unmet {
   /** The need of its first attempt. */
   readonly need: number;
-  /** When its work would have ended, had it been served at once. */
+  /** When its work would have ended, had it been served immediately. */
   readonly endMs: number;
 }
 
@@ -24,9 +24,9 @@ export interface StoredUnmet {
 }
 
 /**
- * How the use of a pool would differ if it had served every request at once. A request that was queued or denied gets an
- * assumed hold from its first attempt on. If it is granted later, that grant is left out, or else a backlog would count
- * as demand.
+ * How the use of a pool would differ if it had served every request immediately. A request that was queued or denied
+ * gets an assumed hold from its first attempt on. If it is granted later, that grant is left out, or else a backlog
+ * would count as demand.
  */
 export class UnmetDemand {
   /** The next to end is last. */

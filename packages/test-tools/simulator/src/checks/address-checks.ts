@@ -2,7 +2,7 @@ import { addressOf } from '../workload/identities.ts';
 import type { FirstApplied } from './log-checks.ts';
 import type { Fail } from './violation.ts';
 
-/** The address in the log must be the client's own, even if a stand-by relays its request. */
+/** The address in the log must be the client's own, even if a standby relays its request. */
 export function checkAddress({ index, command, ledger }: FirstApplied, fail: Fail): void {
   if (command.kind !== 'checkout' && command.kind !== 'borrow') return;
   const host = command.opening?.host ?? ledger.session(command.session)?.host ?? '';

@@ -235,7 +235,7 @@ export class ConsensusChecks {
   }
 
   /**
-   * A server that takes part is in the configuration in force, with the current incarnation of its data directory (I8).
+   * A server that takes part is in the active configuration, with the current incarnation of its data directory (I8).
    */
   #checkIncarnation({ server, key, incarnation }: Watched, { state, members }: ConsensusStatus): void {
     if (state === 'learner' || state === 'fenced') return;

@@ -126,7 +126,7 @@ it('accepts a correct run', () => {
 });
 
 describe('the check fires if', () => {
-  it('a license exchanges two servers at once (I1)', () => {
+  it('a license exchanges two servers simultaneously (I1)', () => {
     const install: LedgerCommand = { kind: 'install', at: 0, license: '', licenseHash: '0'.repeat(64) };
     const reload = (servers: string[]): readonly BrokenPromise[] => {
       const reloading = fixture();

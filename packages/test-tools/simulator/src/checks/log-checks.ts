@@ -179,7 +179,7 @@ export class LogChecks {
       );
   }
 
-  /** Two identities that are exchanged at once could be a quorum of their own (I1). */
+  /** Two identities that are exchanged simultaneously could be a quorum of their own (I1). */
   #checkServers(ledger: Ledger, index: number): void {
     const keys = new Set(ledger.license()?.servers.map(({ key }) => key));
     const gone = [...this.#servers].filter((key) => !keys.has(key)).length;

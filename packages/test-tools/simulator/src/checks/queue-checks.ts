@@ -63,7 +63,8 @@ export class QueueChecks {
     for (const event of events) {
       if (event.kind !== 'granted') continue;
       const { session, feature, id } = event.grant;
-      // A queued checkout that no longer needs a seat of its own is granted at once, even if its session is unbound.
+      // A queued checkout that no longer needs a seat of its own is granted immediately, even if its session is
+      // unbound.
       if (event.fromQueue && !(reply.kind === 'granted' && reply.grant.id === id)) continue;
       if (event.fromQueue && !isHere(session))
         this.#fail(

@@ -27,7 +27,7 @@ export const failoverScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a stand-by refers the client to the leader, and is then left',
+    name: 'a standby refers the client to the leader, and is then left',
     guarantees: ['F4'],
     steps: [
       start('standby1'),
@@ -98,7 +98,7 @@ export const failoverScenarios: readonly Scenario[] = [
     steps: [listen(1, 'accept'), failsAfter(30_000, 'NO_SERVER')],
   },
   {
-    name: 'a client that reaches only a stand-by is served through it',
+    name: 'a client that reaches only a standby is served through it',
     guarantees: ['F5'],
     steps: [
       listen(1, 'ignore'),

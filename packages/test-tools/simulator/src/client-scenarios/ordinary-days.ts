@@ -265,7 +265,7 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a call blames no quorum for a quiet stand-by beside a silent leader',
+    name: 'a call blames no quorum for a quiet standby beside a silent leader',
     guarantees: ['D4'],
     steps: [askSecond('follower2'), cutOff(2), result('b', 'NO_SERVER', 2 * halfWaitMs)],
   },

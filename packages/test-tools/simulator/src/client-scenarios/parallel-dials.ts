@@ -112,7 +112,7 @@ export const parallelDialScenarios: readonly Scenario[] = [
     steps: [holding('spread1'), survivorsAccept, checkout('b'), kill(1), greets(2), wait(2_900, { server: 3 })],
   },
   {
-    name: 'a first connection dials only the leader that a stand-by names',
+    name: 'a first connection dials only the leader that a standby names',
     guarantees: ['F4'],
     steps: [start('standby1'), survivorsAccept, checkout('a'), greets(3, 200), wait(200, { server: 2 })],
   },
@@ -138,7 +138,7 @@ export const parallelDialScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a slow leader keeps its session, and the stand-bys are left when it answers',
+    name: 'a slow leader keeps its session, and the standbys are left when it answers',
     guarantees: ['F4'],
     steps: [
       holding(),

@@ -1,4 +1,4 @@
-// Many clients lose their server at once, and those that only hold seats return slowly.
+// Many clients lose their server simultaneously, and those that only hold seats return slowly.
 import { failoverMs, firstRequest, grant, granted, heartbeatAnswer, kill, reply, resumes, start } from './servers.ts';
 import { answer, checkout, expect, holds, jump, listen, result, type Scenario, type Steps, wait } from './steps.ts';
 import { crowd, leaseMs } from './values.ts';

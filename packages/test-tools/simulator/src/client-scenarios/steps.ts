@@ -13,7 +13,7 @@ export interface Scenario {
   readonly steps: readonly Steps[];
 }
 
-/** The time that a client gets for what it should do at once. */
+/** The time that a client gets for what it should do immediately. */
 const promptlyMs = 200;
 
 export const listen = (server: number, mode: 'accept' | 'refuse' | 'ignore'): Steps => ({ do: 'listen', server, mode });

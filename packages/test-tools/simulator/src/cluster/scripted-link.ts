@@ -88,7 +88,7 @@ export class ScriptedLink {
     this.#connection.abort();
   }
 
-  /** `licenseHash`: of a license that this client has verified before. `relay`: asks a stand-by to relay requests. */
+  /** `licenseHash`: of a license that this client has verified before. `relay`: asks a standby to relay requests. */
   async hello(options?: HelloOptions): Promise<Message<'welcome'>> {
     this.sendHello(options);
     return this.next('welcome');

@@ -49,7 +49,7 @@ const conversations = {
   },
   failover: {
     title:
-      'The server in control is lost with a request unanswered. A stand-by says where control is; the session resumes there.',
+      'The server in control is lost with a request unanswered. A standby says where control is; the session resumes there.',
     async speak(recorder, cluster) {
       const session = new ScriptedSession(await recorder.link(await cluster.leader()));
       await session.hold();
@@ -113,7 +113,7 @@ const conversations = {
   },
   refused: {
     title:
-      'What goes wrong: a stand-by is asked for a seat, an older connection sends a message, and a request names an unknown session.',
+      'What goes wrong: a standby is asked for a seat, an older connection sends a message, and a request names an unknown session.',
     async speak(recorder, cluster) {
       const leader = await cluster.leader();
       const standBy = cluster.servers.find(({ name }) => name !== leader.name);

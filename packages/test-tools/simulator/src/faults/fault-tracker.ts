@@ -59,7 +59,7 @@ export class FaultTracker {
     };
   }
 
-  /** Notes a disturbance that is over at once. */
+  /** Notes a disturbance that is over immediately. */
   touch(what: Disturbance): void {
     const { hosts = [], links = [], all = false } = what;
     const nowMs = this.#parts.nowMs();

@@ -96,7 +96,7 @@ async function killWithClients({ cluster, workload, machine }: Scene): Promise<v
   }
 }
 
-/** Checks that a user who is alone gets a seat at once. */
+/** Checks that a user who is alone gets a seat immediately. */
 export async function checkSeatIsFree(cluster: HostingCluster, customer: Customer): Promise<void> {
   const user = cluster.addUser(customer);
   const outcome = await user.checkout();
@@ -172,7 +172,7 @@ async function checkFullDiskAlarm({ cluster, random }: Scene): Promise<void> {
   if (!checks.every((health) => health?.ok)) checker.report('alarm', 'a full disk fails a health check');
 }
 
-/** A promotion of a stand-by that lags, or a restore, and then one start with `isRestored`. */
+/** A promotion of a standby that lags, or a restore, and then one start with `isRestored`. */
 async function loseCommits(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
   const backup = { tables: cluster.database.tables.copy(), atMs: cluster.world.nowMs };

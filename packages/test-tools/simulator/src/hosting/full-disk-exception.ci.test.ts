@@ -4,7 +4,9 @@ import type { HostingCluster } from './cluster.ts';
 import { exceptionSummaryOf, hadNoRoomToResume, resumeMsMax, type SetbackFacts } from './full-disk-exception.ts';
 import { holdMs, leaseMs } from './office.ts';
 
-/** Cuts the connections of the users' balancer, which returns at once, and keeps the disk full for more than a hold. */
+/**
+ * Cuts the connections of the users' balancer, which returns immediately, and keeps the disk full for more than a hold.
+ */
 async function cutAndFillDisk(cluster: HostingCluster, seenAs: 'silence' | 'reset'): Promise<void> {
   const { balancers, database, machines } = cluster;
   balancers.separate('east', machines, seenAs);

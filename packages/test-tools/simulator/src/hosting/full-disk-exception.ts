@@ -45,7 +45,7 @@ export function hadNoRoomToResume(facts: SetbackFacts): boolean {
     case 'foundNoServer':
       return atMs <= timedOutAtMs + leaseMs + resumeMsMax;
     case 'reclaimed':
-      // Even a refused resume restarts the hold, if it reaches the customer's server.
+      // Even a refused resume restarts the reclaim timeout, if it reaches the customer's server.
       return reclaimedElsewhereAtMs !== undefined && reclaimedElsewhereAtMs > timedOutAtMs;
     case 'other':
       return false;

@@ -10,7 +10,7 @@ export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };
 export const feature = 'studio';
 /** A hosted server's default lease. */
 export const leaseMs = 300_000;
-/** The hold of that lease. */
+/** The reclaim timeout of that lease. */
 export const holdMs = 361_000;
 
 const vendor = await ed25519Scheme.generate(new Uint8Array(32).fill(1));

@@ -12,7 +12,7 @@ it.each([
   { needed: [42], atOnce: 1 },
   { needed: [0, 99], atOnce: 2 },
   { needed: [3, 50, 51, 97], atOnce: 4 },
-])('finds the items $needed that are needed, asking $atOnce at once', async ({ needed, atOnce }) => {
+])('finds the items $needed that are needed, asking $atOnce simultaneously', async ({ needed, atOnce }) => {
   expect(await smallestSubset(hundred, needs(...needed), atOnce)).toEqual(needed);
 });
 

@@ -23,8 +23,8 @@ export interface SearchResult {
 }
 
 /**
- * Runs seeds in order, several at once, until one fails. The result does not depend on which was faster: seeds after
- * the lowest one that failed don't count.
+ * Runs seeds in order, several simultaneously, until one fails. The result does not depend on which was faster: seeds
+ * after the lowest one that failed don't count.
  */
 export async function search(pool: SeedPool, options: SearchOptions): Promise<SearchResult> {
   const { firstSeed, seeds, seconds, forMs = Infinity, jobs, traceLines, family } = options;

@@ -3,7 +3,7 @@ import { runtime } from '@lic/runtime';
 import { runTask, type WorkerTask, workerArgument } from './seed-worker.ts';
 import { noCounts, type SeedResult } from './seeds.ts';
 
-/** Runs tasks, several at once. */
+/** Runs tasks, several simultaneously. */
 export interface SeedPool {
   /** Resolves with the outcome, also if the process died or timed out. */
   run(task: WorkerTask): Promise<SeedResult>;

@@ -90,7 +90,7 @@ it('agrees with the reference model when one policy denies several queued checko
 });
 
 if (isLong)
-  it('waits for a borrow that may not be returned while license time stands still', { timeout: 300_000 }, async () => {
+  it('waits for a borrow that may not be returned while license time is stalled', { timeout: 300_000 }, async () => {
     const { text, code } = await simulate('--seed', 2030667526, '--seconds', seconds);
     expect(code, text).toBe(0);
   });

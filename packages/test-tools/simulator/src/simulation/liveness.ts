@@ -21,7 +21,7 @@ export const clientWayMsMax = 6_000;
 
 /**
  * Checks progress during faults. While two servers (or the single one) are healthy and undisturbed, a server must
- * become leader within three maximum election timeouts and the time that a stand-by needs to catch up. Undisturbed
+ * become leader within three maximum election timeouts and the time that a standby needs to catch up. Undisturbed
  * clients must get their answers.
  */
 export class Liveness {
@@ -96,7 +96,7 @@ export class Liveness {
     // client gives each new leader `controlWaitMs` (guarantee F4).
     const retriesFromMs = plan.raft.inFlightMax === undefined ? 0 : this.#leadership.sinceMs;
     for (const product of products()) {
-      // One of them is enough, because a stand-by relays.
+      // One of them is enough, because a standby relays.
       const quietMs = Math.min(...core.map(({ name }) => tracker.quietSinceMs([product.name, name]) ?? Infinity));
       for (const { sinceMs, waitMs } of product.pending.values()) {
         const fromMs = Math.max(sinceMs + waitMs, quietMs, coreHealthyMs, retriesFromMs);
@@ -117,7 +117,7 @@ function entriesBetween(core: readonly ClusterServer[]): number {
 }
 
 /**
- * The time for the round trips in which a stand-by catches up, before a new leader's first entry can commit. With the
+ * The time for the round trips in which a standby catches up, before a new leader's first entry can commit. With the
  * tiny batches of some simulations, unlike in production, this takes longer than an election.
  */
 function catchUpMs({ raft, latency, sync }: Plan, entries: number): number {

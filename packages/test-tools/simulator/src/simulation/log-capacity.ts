@@ -3,18 +3,18 @@ import { usableLeaseSecondsMin } from './round-trips.ts';
 
 /** The most appends that a server has in flight to one follower. */
 const appendsInFlightOfServer = 8;
-/** A job has up to three checkouts open at once. */
+/** A job has up to three checkouts open simultaneously. */
 const commandsOfJob = 3;
 /** The users of a named feature, who have one command open each. */
 const namedUsers = 4;
 
 /**
  * The condition under which `kept` holds: the log commits a command within half of the shortest lease, even if every
- * party of the run has its commands open at once.
+ * party of the run has its commands open simultaneously.
  *
  * Heartbeats don't go through the log, so a backlog does not delay them. But a client whose request stays unanswered
  * connects again, and sends no heartbeat until its resume has gone through the log. That resume renews the lease from
- * its sending, and the client may have to resume once more at once. So two commits have to fit into one lease.
+ * its sending, and the client may have to resume once more immediately. So two commits have to fit into one lease.
  */
 export function commitsInTime(plan: Plan, clients: number): boolean {
   // A reload may bring a shorter lease than the first license has.

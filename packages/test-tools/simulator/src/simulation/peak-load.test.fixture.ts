@@ -7,8 +7,8 @@ const costs = { acceptMs: 2, frameMs: 0.05, kibibyteMs: 0.01, commandMs: 0.5 };
 export interface PeakLoadOptions {
   readonly clients: number;
   /**
-   * The number of real clients that each simulated one represents. It costs the servers as much as all of them at once.
-   * Up to 25, a handshake takes at most half a round.
+   * The number of real clients that each simulated one represents. It costs the servers as much as all of them
+   * together. Up to 25, a handshake takes at most half a round.
    */
   readonly each: number;
   readonly seconds: number;

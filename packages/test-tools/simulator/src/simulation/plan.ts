@@ -41,14 +41,14 @@ export const planSchema = z.strictObject({
   returnMsOfClient: ms.optional(),
   /** Whether the operator reloads licenses, some of which have another signer. Leases must then outlast a reconnect. */
   hasReloads: z.boolean().optional(),
-  /** Started `--new`: checkouts open at once. */
+  /** Started `--new`: checkouts open immediately. */
   isNew: z.boolean(),
   sync: rangeMsSchema,
   /** The latency of one direction of each link. */
   latency: rangeMsSchema,
   /** The links between two servers, by their ranks, that are faster than `latency`. */
   nearer: z.array(z.strictObject({ ranks: z.tuple([z.int(), z.int()]), latency: rangeMsSchema })).optional(),
-  /** Grants that one client takes at once. */
+  /** Grants that one client takes simultaneously. */
   grantsPerClient: z.int().min(1),
   think: rangeMsSchema,
   hold: rangeMsSchema,

@@ -20,7 +20,7 @@ export interface RecoveryParts {
   readonly network: MemoryNetwork;
   readonly servers: readonly ClusterServer[];
   readonly products: readonly Pick<Product, 'stop'>[];
-  /** The permanent features of the license in force. */
+  /** The permanent features of the active license. */
   readonly features: () => readonly Feature[];
   /** Whether the policy has rules at the newest entry. */
   readonly hasRules: () => boolean;

@@ -58,9 +58,9 @@ export class Simulation {
   readonly #coverage = new Coverage();
   readonly #logPaths: LogPaths;
   readonly #serverPaths: ServerPaths;
-  /** The features of the license in force, without the metered ones and those whose seats are all held. */
+  /** The features of the active license, without the metered ones and those whose seats are all held. */
   #features: readonly Feature[];
-  /** The features among them that are always in force. */
+  /** The features among them that are always active. */
   #permanent: readonly Feature[] = [];
   /** Whether the policy has rules at the newest entry. */
   #hasRules = false;

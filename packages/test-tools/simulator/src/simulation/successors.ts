@@ -21,13 +21,13 @@ const togetherMsMax = 2_000;
 const firstKey = 40;
 
 /**
- * Replaces the machines of servers. When the license in force names another key than a server has, the machine with
+ * Replaces the machines of servers. When the active license names another key than a server has, the machine with
  * that key starts on the same address, with an empty disk, and the old one stops.
  */
 export class Successors {
   readonly #parts: SuccessorsParts;
   readonly #identities = new Map<string, KeyPair>();
-  /** The keys that the newest license in force names. */
+  /** The keys that the newest license in effect names. */
   #licensed: ReadonlySet<string> = new Set();
   #made = 0;
 

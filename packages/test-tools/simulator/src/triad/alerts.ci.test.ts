@@ -134,7 +134,7 @@ it('repeats an alert after a change of leader only if it was unanswered, under t
   expect(receiver.alerts[1]?.id).toBe(receiver.alerts[0]?.id);
 });
 
-it('sends each stage of an expiry without resolving any, through a stand-by if only those have receivers', async () => {
+it('sends each stage of an expiry without resolving any, through a standby if only those have receivers', async () => {
   const { newAlerts } = await alerting({ features: [{ ...compare, expiresAt: '2026-01-01T00:00:10Z' }] }, {}, [2, 3]);
   expect(await newAlerts(20_000)).toEqual(['secondary-1: FEATURE_ENDED firing', 'secondary-1: FEATURE_ENDING firing']);
 });

@@ -4,7 +4,7 @@ import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-/** A triad whose ledger takes several parts, asked through a stand-by. */
+/** A triad whose ledger takes several parts, asked through a standby. */
 async function triad() {
   const cluster = await Cluster.start();
   const standby = cluster.server(3);

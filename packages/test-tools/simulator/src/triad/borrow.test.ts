@@ -77,7 +77,7 @@ describe('a borrow', () => {
     expect(pools[0]).toMatchObject({ inUse: 1, free: 2 });
   });
 
-  it('is refused by a stand-by, and deferred while some servers may not support borrows', async () => {
+  it('is refused by a standby, and deferred while some servers may not support borrows', async () => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: 2 };
     const leader = await cluster.startAll();

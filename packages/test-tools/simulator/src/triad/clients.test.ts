@@ -169,7 +169,7 @@ describe('a welcome', () => {
     expect(waitedMs).toBeLessThan(64_000);
   });
 
-  it('leaves the license out for a client that has verified it, and a stand-by names the leader at once', async () => {
+  it('leaves the license out for a client that has verified it, and a standby names the leader immediately', async () => {
     const cluster = await Cluster.start();
     const standby = cluster.server(2);
     const link = await cluster.link(standby, { hello: false });

@@ -11,7 +11,7 @@ const everyMs = 2_000;
 const policy = (directory: string, more = '') =>
   `policy: 1\ngroups:\n  design: { directory: ${directory} }\nfeatures: { compare: { include: [{ group: design }] } }\n${more}`;
 
-/** A triad whose servers share a directory in memory. Requests go through a stand-by. */
+/** A triad whose servers share a directory in memory. Requests go through a standby. */
 async function start(prepare: (server: ClusterServer) => void = () => {}) {
   const cluster = await Cluster.make({ failback: 'sticky' });
   const directory = { groups: new Map([['Design', ['ann', 'bob', 'cem']]]), isDown: false, answerMs: 1 };

@@ -16,7 +16,7 @@ async function work(cluster: Cluster, times: number): Promise<void> {
 }
 
 describe('a disk that can not be written for a while', () => {
-  it("stops a stand-by's acknowledgements until it recovers by itself", { tags: 'slow' }, async () => {
+  it("stops a standby's acknowledgements until it recovers automatically", { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await cluster.leader();
     const standby = cluster.servers[2] as ClusterServer;

@@ -97,7 +97,7 @@ describe('a healthy leader stays', () => {
     await startProxy(cluster, 'first proxy');
     const leader = await cluster.startAll();
     for (let restart = 0; restart < 5; restart++) {
-      // A server that starts dials at once, so its link passes the proxy.
+      // A server that starts dials immediately, so its link passes the proxy.
       for (const follower of [cluster.server(2), cluster.server(3)]) {
         follower.kill();
         await cluster.run(700);

@@ -99,7 +99,7 @@ describe('holders return gradually', { tags: 'guarantee', timeout: 60_000 }, () 
     expect([back.size, lost.size]).toEqual([holderCount, 0]);
   });
 
-  it('but failback does not wait for the hold of a dead client', async () => {
+  it('but failback does not wait for the reclaim timeout of a dead client', async () => {
     const { cluster, killLeader } = await startCrowd({ estimateMs: 1_000, failbackAfterMs: 500 });
     const dead = await cluster.session(await cluster.leader());
     await dead.hold();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { degradedBy, inSync, readinessFor, triad, verdict } from './in-sync.test.fixture.ts';
 
-it('a restarted stand-by is neither ready nor in sync while it is far behind', async () => {
+it('a restarted standby is neither ready nor in sync while it is far behind', async () => {
   const cluster = await triad({
     features: [{ name: 'compare', version: '12.0', count: 2_000 }],
     raft: { appendEntriesMax: 2, appendsInFlightMax: 1 },

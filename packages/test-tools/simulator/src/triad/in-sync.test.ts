@@ -6,7 +6,7 @@ const { wan } = timingProfiles;
 
 describe('a slow disk', () => {
   it.each(['busy', 'idle'])(
-    'of a stand-by degrades a triad that is %s, also between two syncs',
+    'of a standby degrades a triad that is %s, also between two syncs',
     { tags: 'slow' },
     async (load) => {
       const cluster = await triad();
@@ -64,7 +64,7 @@ describe('a slow disk', () => {
   });
 });
 
-it('a full disk of a stand-by degrades the triad, and makes only that server unready', async () => {
+it('a full disk of a standby degrades the triad, and makes only that server unready', async () => {
   const cluster = await triad();
   cluster.server(3).disk.isFull = true;
   const session = await cluster.session(cluster.server(1));
@@ -79,7 +79,7 @@ it('a full disk of a stand-by degrades the triad, and makes only that server unr
   expect(await isReady(cluster, cluster.server(2))).toBe(true);
 });
 
-describe('a broken link between the stand-bys', () => {
+describe('a broken link between the standbys', () => {
   it('degrades the triad, since they could not elect a leader', async () => {
     const cluster = await triad();
     cluster.network.partition(['secondary-1'], ['secondary-2']);
@@ -101,7 +101,7 @@ describe('a broken link between the stand-bys', () => {
   });
 });
 
-describe('a restarted stand-by', () => {
+describe('a restarted standby', () => {
   it('is neither ready nor in sync before it may vote', { tags: 'slow' }, async () => {
     const cluster = await triad();
     const third = cluster.server(3);

@@ -17,7 +17,7 @@ describe('licenses with the maximum number of features', () => {
   }));
   const last = { feature: `feature-${count}` };
 
-  it('are loaded from one file through a stand-by, are in force on all and are reported', async () => {
+  it('are loaded from one file through a standby, are active on all and are reported', async () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features });
     expect(await reload(cluster, cluster.server(2), license)).toMatchObject({ result: { changed: true } });

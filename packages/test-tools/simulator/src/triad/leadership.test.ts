@@ -249,7 +249,7 @@ describe('SIGTERM', () => {
     expect(indexOf(second)).toBe(before + 1);
   });
 
-  it('of all three at once ends all three, within their time', { tags: 'slow' }, async () => {
+  it('of all three simultaneously ends all three, within their time', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const fromMs = cluster.world.nowMs;
     await cluster.during(Promise.all(cluster.servers.map((server) => server.stop())));
@@ -267,7 +267,7 @@ describe('SIGTERM', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(500 + 1_000 + 1_500);
   });
 
-  it('of a stand-by tells its clients who the leader is, without interruption', { tags: 'slow' }, async () => {
+  it('of a standby tells its clients who the leader is, without interruption', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const standby = cluster.server(3);
     const link = await cluster.link(standby);
@@ -298,7 +298,7 @@ describe('a clock alarm', () => {
   });
 });
 
-describe('a leap of all clocks at once', () => {
+describe('a leap of all clocks simultaneously', () => {
   it('raises no alarm and moves no leadership, whenever the servers have last exchanged their clocks', {
     tags: 'slow',
   }, async () => {
@@ -315,8 +315,8 @@ describe('a leap of all clocks at once', () => {
   });
 });
 
-describe('a stand-by with a clock alarm', () => {
-  it('refuses a transfer at once, so that no request is held back', { tags: 'slow' }, async () => {
+describe('a standby with a clock alarm', () => {
+  it('refuses a transfer immediately, so that no request is held back', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     cluster.server(2).runtime.stepWall(120_000);
@@ -350,7 +350,7 @@ describe('a stand-by with a clock alarm', () => {
     expect(outcome).toMatchObject({ result: { inControl: 2 } });
   });
 
-  /** The server that takes over from the primary under the same seed, if the clock of one stand-by is off. */
+  /** The server that takes over from the primary under the same seed, if the clock of one standby is off. */
   async function nextAfter(offAt?: number): Promise<number> {
     const cluster = await Cluster.start({ seed: 5 });
     if (offAt !== undefined) cluster.server(offAt).runtime.stepWall(120_000);
@@ -366,7 +366,7 @@ describe('a stand-by with a clock alarm', () => {
 });
 
 describe('the log of the leader', () => {
-  it('says when a stand-by is lost and when it is back', { tags: 'guarantee' }, async () => {
+  it('says when a standby is lost and when it is back', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     await cluster.run(2_000);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-/** The lease of the sample feature and the hold that goes with it: lease × 1.01 + 1 s. */
+/** The lease of the sample feature and the reclaim timeout that goes with it: lease × 1.01 + 1 s. */
 const leaseMs = 10_000;
 const holdMs = 11_100;
 
@@ -64,7 +64,7 @@ describe('a heartbeat', () => {
     const grant = await session.hold();
     const other = await cluster.session(leader);
     await other.begin();
-    // Nothing is committed for longer than the hold, while rounds continue.
+    // Nothing is committed for longer than the reclaim timeout, while rounds continue.
     const standbys = cluster.servers.filter((server) => server !== leader);
     const goOn = standbys.map(({ disk }) => disk.stall());
     const link = await cluster.link(leader);
@@ -286,7 +286,7 @@ describe('holds', () => {
     await session.link.status();
     leader.runtime.pause();
     await cluster.run(3_000);
-    // The server reads the heartbeat only after its overdue timers, when the hold has passed by the clock.
+    // The server reads the heartbeat only after its overdue timers, when the reclaim timeout has passed by the clock.
     session.beat();
     await cluster.run(500);
     leader.runtime.resume();

@@ -23,7 +23,7 @@ async function start(log: 'own' | 'shared' = 'own') {
 }
 
 describe.each(['own', 'shared'] as const)('with the %s log', (log) => {
-  it('administrators who add at once through different servers lose nothing', async () => {
+  it('administrators who add simultaneously through different servers lose nothing', async () => {
     const { cluster, sign, inForce } = await start(log);
     const administrators = [];
     for (const server of cluster.servers)
@@ -125,7 +125,7 @@ it('a rehost is added in place of the licenses that it supersedes, one server at
   expect(await inForce()).toEqual(['rehost']);
 });
 
-it('a license of a retired vendor key stays in force beside new ones, and none is added', {
+it('a license of a retired vendor key stays active beside new ones, and none is added', {
   tags: 'slow',
 }, async () => {
   const { cluster, ask, sign, add, inForce } = await start();

@@ -109,7 +109,7 @@ describe('no rightful grant is refused', () => {
   });
 });
 
-it('every answer that grants names the license in force', { tags: 'slow' }, async () => {
+it('every answer that grants names the active license', { tags: 'slow' }, async () => {
   const borrow = { longestSeconds: 60, countMax: 1 };
   const features: Feature[] = [compare, { name: 'scan', version: '1', count: 5, metered: 'day' }];
   const cluster = await Cluster.start({ features });

@@ -144,7 +144,7 @@ describe('a reload', () => {
 describe('several license files', () => {
   const merge = [{ name: 'merge', version: '1.0', count: 2, leaseSeconds: 10 }];
 
-  it('are in force as one set, on all servers and in their files, and prove servers to clients', {
+  it('are active as one set, on all servers and in their files, and prove servers to clients', {
     tags: 'slow',
   }, async () => {
     const cluster = await Cluster.start();

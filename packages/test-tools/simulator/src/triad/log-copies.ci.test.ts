@@ -73,7 +73,7 @@ describe('a catch-up by snapshot', () => {
     expect([await verdict(cluster), await copiesOf(cluster.server(3))]).toEqual([inSync, ['store-aside-TIME-auto1']]);
   });
 
-  it('waits for room for its copy, as a full disk, and then continues by itself', async () => {
+  it('waits for room for its copy, as a full disk, and then continues automatically', async () => {
     const cluster = await triad({ raft, wrapConsensus: withoutReports });
     const third = cluster.server(3);
     const { snapshotIndex } = third.disk;

@@ -46,7 +46,7 @@ describe('units of a metered feature', () => {
     expect(await cluster.during(client.consume('render'))).toMatchObject({ left: 92 });
   });
 
-  it('can be used through a stand-by, and are refused by one that does not relay', async () => {
+  it('can be used through a standby, and are refused by one that does not relay', async () => {
     const cluster = await Cluster.start({ features });
     cluster.network.partition(['laptop'], ['primary', 'secondary-1']);
     const client = cluster.client({ host: 'laptop' });

@@ -33,7 +33,7 @@ it('a named seat goes to another user once the one before has stopped, through a
   bob.link = later;
   expect(await bob.checkout({ feature: 'cad' })).toMatchObject({ t: 'denied', denial: { code: 'NO_SEATS' } });
   expect(await bob.checkout({ feature: 'cad', waitMs: 60_000 })).toMatchObject({ t: 'queued' });
-  // The previous user is silent, so the seat is free after the hold.
+  // The previous user is silent, so the seat is free after the reclaim timeout.
   expect(await later.next('granted', { from: 0 })).toMatchObject({ grant: { feature: 'cad' } });
 
   expect(await later.admin(next.adminToken, { verb: 'names', feature: 'cad' })).toMatchObject({

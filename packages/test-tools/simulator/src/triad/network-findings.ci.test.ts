@@ -12,7 +12,7 @@ it('a firewall that drops new connections degrades the triad within a minute, an
   expect(await verdict(cluster)).toEqual(inSync);
 });
 
-it('a path between the stand-bys that loses large messages degrades the triad, and leaves them ready', async () => {
+it('a path between the standbys that loses large messages degrades the triad, and leaves them ready', async () => {
   const cluster = await triad();
   const repair = cluster.network.dropLargeFrames('secondary-2', 'secondary-1', 1_448);
   await cluster.run(60_000);

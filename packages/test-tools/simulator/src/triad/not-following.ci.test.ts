@@ -25,7 +25,7 @@ async function lateThird(): Promise<TwoRollbacks> {
 }
 
 describe('a server that drops the appends of two servers from copies without a history', () => {
-  it('is no stand-by, and raises one critical notice, also after a restart', async () => {
+  it('is no standby, and raises one critical notice, also after a restart', async () => {
     const { cluster, good } = await lateThird();
     // Its position makes the others commit a recovery. With that entry, its restart shows where the logs differ.
     const notices = [
@@ -68,7 +68,7 @@ async function changeLeader(cluster: Cluster): Promise<void> {
   expect(answer).toMatchObject({ t: 'adminAnswer' });
 }
 
-describe('a stand-by', () => {
+describe('a standby', () => {
   it('is in sync only once the leader has matched an entry of its own term there', async () => {
     let isMute = false;
     // The third server's frames of consensus are lost. It still hears the leader, and answers for its status.

@@ -8,7 +8,7 @@ const entriesOf = async (cluster: Cluster): Promise<number> =>
 
 describe('a client whose first checkout is denied', () => {
   it.each([5, 6])(
-    'gets the checkouts queued behind it at once, under ledger version %d',
+    'gets the checkouts queued behind it immediately, under ledger version %d',
     { tags: 'slow' },
     async (max) => {
       const cluster = await Cluster.make();

@@ -36,7 +36,7 @@ describe('the disk is not blamed', { tags: 'slow' }, () => {
     expect(await verdict(cluster)).toEqual(inSync);
   });
 
-  it('for a stand-by that was paused during a write', async () => {
+  it('for a standby that was paused during a write', async () => {
     const cluster = await triad();
     const third = cluster.server(3);
     await untilWriting(cluster, third);
@@ -45,7 +45,7 @@ describe('the disk is not blamed', { tags: 'slow' }, () => {
     expect(await verdict(cluster)).toEqual(inSync);
   });
 
-  it('for a stand-by that gets so little CPU that each step of a probe waits', async () => {
+  it('for a standby that gets so little CPU that each step of a probe waits', async () => {
     const cluster = await triad();
     const third = cluster.server(3);
     third.kill();

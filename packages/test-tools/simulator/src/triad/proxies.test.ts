@@ -82,7 +82,7 @@ describe('a server whose certificate a proxy refuses', () => {
   });
 });
 
-it('a client that a proxy keeps at a stand-by after a failback causes no notice', { tags: 'slow' }, async () => {
+it('a client that a proxy keeps at a standby after a failback causes no notice', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const first = cluster.server(1);
   first.kill();

@@ -25,7 +25,7 @@ function eventsOf(grant: Grant): string[] {
   return told;
 }
 
-/** A scripted session that a stand-by relays. */
+/** A scripted session that a standby relays. */
 async function relayed(cluster: Cluster, by: ClusterServer, host?: string): Promise<ScriptedSession> {
   return new ScriptedSession(
     await cluster.link(by, { hello: { relay: true }, ...(host === undefined ? {} : { host }) }),
@@ -51,7 +51,7 @@ it('a deposed leader relays after a failback', { tags: 'slow' }, async () => {
   expect(await session.checkout()).toMatchObject({ t: 'granted' });
 });
 
-describe('a stand-by that asks to be avoided', () => {
+describe('a standby that asks to be avoided', () => {
   it('tells new and connected clients while it is drained', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const drained = cluster.server(2);
@@ -78,8 +78,8 @@ describe('a stand-by that asks to be avoided', () => {
   });
 });
 
-describe('a client that can reach only a stand-by', () => {
-  it('has its first seat in well under a second, and keeps it by heartbeats through the stand-by', {
+describe('a client that can reach only a standby', () => {
+  it('has its first seat in well under a second, and keeps it by heartbeats through the standby', {
     tags: 'guarantee',
   }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
@@ -94,7 +94,7 @@ describe('a client that can reach only a stand-by', () => {
     expect(grantsOf(cluster.server(1))).toBe(0);
   });
 
-  it('waits in the queue, and is notified at once of its seat', { tags: 'slow' }, async () => {
+  it('waits in the queue, and is notified immediately of its seat', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const other = cluster.client();
     const held = await cluster.during(other.checkout('compare', { count: 3 }));
@@ -153,7 +153,7 @@ describe('a client that can reach only a stand-by', () => {
     ['to', 'laptop', 'primary'],
     ['from', 'primary', 'laptop'],
   ])(
-    'switches to another stand-by when the route %s the leader fails silently',
+    'switches to another standby when the route %s the leader fails silently',
     { tags: 'slow' },
     async (_way, from, to) => {
       const cluster = await Cluster.start({ features });
@@ -204,7 +204,7 @@ describe('a relayed session', () => {
     expect(relayedBy(await cluster.status(cluster.server(3)))).toEqual(['secondary-1', 'secondary-1']);
   });
 
-  it('goes through the other stand-by when the relaying one dies', { tags: 'slow' }, async () => {
+  it('goes through the other standby when the relaying one dies', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary');
     const grant = await cluster.during(client.checkout('compare'));
     const told = eventsOf(grant);
@@ -238,7 +238,7 @@ describe('a relayed session', () => {
     const [primary, relaying, other] = cluster.servers as [ClusterServer, ClusterServer, ClusterServer];
     const { link } = await relayed(cluster, relaying);
     await new ScriptedSession(link).hold();
-    // The stand-by learns of the change late, and keeps relaying to the old leader.
+    // The standby learns of the change late, and keeps relaying to the old leader.
     for (const from of [primary.name, other.name])
       cluster.network.setLatency({ minMs: 400, maxMs: 400 }, { from, to: relaying.name });
     const operator = await cluster.link(primary);

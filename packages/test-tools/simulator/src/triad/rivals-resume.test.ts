@@ -155,7 +155,7 @@ describe('a holder of the recovered server keeps its seats when the old site ret
     expect(troubles).toEqual([]);
   });
 
-  it('if a stand-by of the old site relays its resume', { tags: 'slow' }, async () => {
+  it('if a standby of the old site relays its resume', { tags: 'slow' }, async () => {
     const cluster = await startTriad();
     await recoverOn(cluster, 3);
     const { troubles } = await holder(cluster);
@@ -171,7 +171,7 @@ describe('a holder of the recovered server keeps its seats when the old site ret
 });
 
 describe('while two instances have a leader', { tags: 'slow' }, () => {
-  it("the old site's own holder resumes there at once, and is sent back by the recovered server", async () => {
+  it("the old site's own holder resumes there immediately, and is sent back by the recovered server", async () => {
     const cluster = await startTriad();
     const session = await cluster.session(await cluster.leader());
     const { id } = await session.hold();
@@ -283,7 +283,7 @@ describe('while two instances have a leader', { tags: 'slow' }, () => {
   });
 });
 
-describe('an unknown session ends at once', { tags: 'slow' }, () => {
+describe('an unknown session ends immediately', { tags: 'slow' }, () => {
   it('after the old site has rejoined', async () => {
     const cluster = await startTriad();
     await recoverOn(cluster, 3);

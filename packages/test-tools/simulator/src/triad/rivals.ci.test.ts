@@ -101,7 +101,7 @@ describe('of several instances of one license, one grants', () => {
     expect(await answers(cluster)).toEqual({ 1: 'granted' });
   });
 
-  it('if only a stand-by reaches the rival', async () => {
+  it('if only a standby reaches the rival', async () => {
     const cluster = await recoveredOnThird();
     cluster.network.partition(['primary'], ['secondary-2']);
     await startStale(cluster);

@@ -129,7 +129,7 @@ describe('older copies of all three data directories', () => {
     expect(await noticed(cluster)).toBe('');
   });
 
-  it('are noticed if only a stand-by is shown the receipt, as by a client that it relays', {
+  it('are noticed if only a standby is shown the receipt, as by a client that it relays', {
     tags: 'slow',
   }, async () => {
     const { cluster, rollBack } = await copied();

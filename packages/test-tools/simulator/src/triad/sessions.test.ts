@@ -223,7 +223,7 @@ describe('a revoked grant', () => {
     });
     session.beat();
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ ending: [{ grant: grant.id }] });
-    // The hold of a lease of 10 s is 11.1 s.
+    // The reclaim timeout of a lease of 10 s is 11.1 s.
     await cluster.run(revokedMs + 11_000 - cluster.world.nowMs);
     expect(inUse(leader)).toBe(1);
     session.beat();
@@ -238,7 +238,7 @@ describe('a feature with reclaim "disconnect"', () => {
     { name: 'build', version: '12.0', count: 3, leaseSeconds: 10 },
   ];
 
-  it('is released at once when the leader sees an orderly close; other features are kept', async () => {
+  it('is released immediately when the leader sees an orderly close; other features are kept', async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const session = await cluster.session(leader);

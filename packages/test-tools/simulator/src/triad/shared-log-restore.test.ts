@@ -178,7 +178,7 @@ describe('an intact shared log', () => {
     expect(recoveredAtMs(next)).toBeNull();
   });
 
-  it("that is out of reach shows the engine's reason, and nobody is told to start a server", async () => {
+  it("that is unreachable shows the engine's reason, and nobody is told to start a server", async () => {
     const cluster = await Cluster.start({ log: 'shared', features });
     for (const { name } of cluster.servers) cluster.service.cutOff(name);
     await cluster.run(5_000);

@@ -218,7 +218,7 @@ it('a server that starts while the service is down is isolated, says why, and st
 });
 
 describe('a license', () => {
-  it('may replace any servers at once: added ones become electable, and removed ones do not', {
+  it('may replace any servers simultaneously: added ones become electable, and removed ones do not', {
     tags: 'slow',
   }, async () => {
     const cluster = await start();

@@ -46,7 +46,9 @@ async function start(link: ScriptedLink, name: string, secret = name) {
   return { verb: 'signInFinish', key, flow: { ticket: `${ticket} ${name}` } } as const;
 }
 
-it('a sign-in at a stand-by works at once, survives a failover, and ends by itself', { tags: 'slow' }, async () => {
+it('a sign-in at a standby works immediately, survives a failover, and ends automatically', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ signIn });
   await cluster.run(500);
   const [leader, standby] = [await cluster.leader(), cluster.server(3)];
@@ -95,7 +97,7 @@ it('a server without a quorum refuses the sign-ins that ended after its snapshot
   expect(await ask(await cluster.link(leader), request)).toMatchObject({ code: 'NO_QUORUM' });
 });
 
-it('the help desk acts through a stand-by, and removing an administrator ends the sign-ins with that name', {
+it('the help desk acts through a standby, and removing an administrator ends the sign-ins with that name', {
   tags: 'slow',
 }, async () => {
   const cluster = await Cluster.start({ signIn });

@@ -4,7 +4,7 @@ import { Cluster } from '../cluster/cluster.ts';
 
 const { wan } = timingProfiles;
 
-it('lets no report wait an election timeout for a stand-by that is known to be lost', { tags: 'slow' }, async () => {
+it('lets no report wait an election timeout for a standby that is known to be lost', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start({ timing: wan });
   const leader = await cluster.leader();
   cluster.servers.find((server) => server !== leader)?.kill({ seenAs: 'silence' });

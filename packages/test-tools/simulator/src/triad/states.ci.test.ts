@@ -18,7 +18,7 @@ const says = (server: ClusterServer, part: string): boolean =>
 
 describe('a server whose state differs from the other two', () => {
   it.each([2, 3])(
-    '(a stand-by, rank %d) is notified, raises an alarm, and resyncs; no checkout is denied',
+    '(a standby, rank %d) is notified, raises an alarm, and resyncs; no checkout is denied',
     async (rank) => {
       const cluster = await Cluster.start({ features });
       const bad = cluster.server(rank);

@@ -46,7 +46,7 @@ describe('a status', () => {
     }
   });
 
-  it('reflects all earlier commits, under concurrent requests and through a distant stand-by', async () => {
+  it('reflects all earlier commits, under concurrent requests and through a distant standby', async () => {
     const cluster = await Cluster.start({ latency: { minMs: 30, maxMs: 30 } });
     const leader = await cluster.leader();
     const [session, near, far] = [
@@ -194,7 +194,7 @@ describe('a status', () => {
 });
 
 describe('an admin request', () => {
-  it('needs the token of the server that is asked, and is forwarded by a stand-by to the leader', async () => {
+  it('needs the token of the server that is asked, and is forwarded by a standby to the leader', async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     const link = await cluster.link(third);
@@ -246,7 +246,7 @@ describe('an admin request', () => {
     const startMs = licenseTimeMs();
     expect(await link.admin(cluster.server(2).adminToken, { verb: 'timeAccept' })).toMatchObject({ t: 'adminAnswer' });
     expect(licenseTimeMs() - startMs).toBeGreaterThan(4.9 * hour);
-    // Until the stand-bys have applied it, too.
+    // Until the standbys have applied it, too.
     await cluster.run(200);
     expect((await cluster.status(leader)).notices).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-it('a license that was once superseded is a critical notice on all servers, for as long as it is in force', {
+it('a license that was once superseded is a critical notice on all servers, for as long as it is active', {
   tags: 'guarantee',
 }, async () => {
   const cluster = await Cluster.start({ raft: { snapshotEntries: 3, keepEntries: 0 } });

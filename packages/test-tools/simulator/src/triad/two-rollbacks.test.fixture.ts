@@ -153,8 +153,8 @@ export class TwoRollbacks {
 }
 
 /**
- * Plays a story and checks the rules of M3. Returns whether the triad continued from the good server by itself, or an
- * administrator had to choose.
+ * Plays a story and checks the rules of M3. Returns whether the triad continued from the good server automatically, or
+ * an administrator had to choose.
  */
 export async function play(story: Story, started?: TwoRollbacks): Promise<'continued' | 'chosen'> {
   const triad = started ?? (await TwoRollbacks.start(story));

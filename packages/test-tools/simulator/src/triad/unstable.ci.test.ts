@@ -5,7 +5,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 import { inSync, triad, verdict } from './in-sync.test.fixture.ts';
 
 const features = [{ name: 'compare', version: '12.0', count: 1 }];
-/** The hold of a lease of 60 s with the cluster's drift and margin. */
+/** The reclaim timeout of a lease of 60 s with the cluster's drift and margin. */
 const holdMs = 61_600;
 
 type Fault = (cluster: Cluster, leader: ClusterServer) => Promise<void>;

@@ -184,7 +184,7 @@ describe('the usage record of a triad', () => {
   });
 
   it.each(['own', 'shared'] as const)(
-    'is signed up to its end for an export and for a backup, through a stand-by and under load (%s log)',
+    'is signed up to its end for an export and for a backup, through a standby and under load (%s log)',
     { tags: 'guarantee' },
     async (log) => {
       const cluster = await Cluster.start({ log, features: [{ name: 'compare', version: '1.0', count: 10 }] });

@@ -52,7 +52,7 @@ it('a vendor key is rotated while seats are held, and servers drop the old one',
   });
 });
 
-it('a server whose configuration lost the key of the license in force keeps running, and reports it', {
+it('a server whose configuration lost the key of the active license keeps running, and reports it', {
   tags: 'slow',
 }, async () => {
   const borrow = { longestSeconds: 7_200, countMax: 1 };

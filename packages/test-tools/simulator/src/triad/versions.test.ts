@@ -113,7 +113,7 @@ describe('the ledger version', () => {
   });
 });
 
-describe('a server that does not know the ledger version in force', () => {
+describe('a server that does not know the active ledger version', () => {
   it('applies nothing and is fenced, with advice', async () => {
     const cluster = await start();
     for (const rank of [3, 2, 1]) await upgrade(cluster, cluster.server(rank));

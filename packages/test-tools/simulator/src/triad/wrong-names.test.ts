@@ -44,7 +44,7 @@ it('a restarted server whose names all lead to the next server says once for eac
   await cluster.until('it follows', () => third.state === 'standby');
 });
 
-it('two stand-bys with wrong names for each other get a notice each, until the names are right', async () => {
+it('two standbys with wrong names for each other get a notice each, until the names are right', async () => {
   const { cluster, mislead, wrongNames } = await triadWithNames();
   mislead({ on: 2, name: 3, to: 1 });
   mislead({ on: 3, name: 2, to: 3 });

@@ -62,7 +62,7 @@ export class Accounts {
 
   async #changeMembers({ random, ask }: Details): Promise<void> {
     this.#directory.change(random);
-    // The leader also syncs by itself.
+    // The leader also syncs automatically.
     if (random.chance(0.3)) return;
     await ask(random.chance(0.6) ? { verb: 'directoryConfirm', groups: directoryGroups } : { verb: 'directorySync' });
     if (random.chance(0.3)) await ask({ verb: 'acknowledge', notice: 'DIRECTORY_UNCONFIRMED' });

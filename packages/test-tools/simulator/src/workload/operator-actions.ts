@@ -14,13 +14,13 @@ export interface OperatorActionsParts {
   /** Ids of current grants, and of those among them that no client holds any more. */
   readonly standing: () => readonly string[];
   readonly abandoned: () => readonly string[];
-  /** The features of the license in force. */
+  /** The features of the active license. */
   readonly features: () => readonly Feature[];
   /** Those features that have seats of their own. */
   readonly pools: () => readonly Feature[];
   /** The default lease with which the triad formed, ms. */
   readonly leaseMs: number;
-  /** The permanent features of the license in force, as they were signed. */
+  /** The permanent features of the active license, as they were signed. */
   readonly signedFeatures: () => readonly Feature[];
   readonly says: readonly Attribute[];
   /** Signs a license for these servers with other features. */
@@ -36,7 +36,7 @@ export interface ActionDetails {
   readonly random: SeededRandom;
 }
 
-/** The share of reloads that try to exchange two servers at once. */
+/** The share of reloads that try to exchange two servers simultaneously. */
 const exchangeShare = 0.15;
 /** The shares of reloads that have two license files, and that are dry runs. */
 const setShare = 0.4;
@@ -163,7 +163,7 @@ export class OperatorActions {
     const { servers, sign } = this.#parts;
     const [generated, versions] = [generateFeatures(random), random.fork('versions')];
     const features = versions.chance(newVersionShare) ? withNewVersions(versions, generated) : generated;
-    // Sometimes one that exchanges two servers at once, which is refused.
+    // Sometimes one that exchanges two servers simultaneously, which is refused.
     if (servers.length < 3 || !random.fork('exchange').chance(exchangeShare)) {
       const first = await sign(id, {
         features,

@@ -49,7 +49,7 @@ const expectedCodes = new Set([
   'UNKNOWN_FEATURE',
   'COUNT_TOO_HIGH',
   'VERSION_NOT_LICENSED',
-  // Maintenance may not cover the release, and a feature may not be in force.
+  // Maintenance may not cover the release, and a feature may not be active.
   'RELEASE_NOT_COVERED',
   'NOT_STARTED',
   'EXPIRED',
@@ -141,7 +141,7 @@ export class Product {
     }
   }
 
-  /** One operation under one or more seats, of one feature or of several at once. */
+  /** One operation under one or more seats, of one feature or of several simultaneously. */
   async #operation(): Promise<void> {
     const { note, fail, onGranted, rightful, holders, plan } = this.#parts;
     const { wanted, wait } = this.#wanted();

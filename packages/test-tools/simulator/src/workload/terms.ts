@@ -90,7 +90,7 @@ export function generateNamed(random: SeededRandom): readonly Feature[] {
   return [{ name: namedFeature, version: '1.0', count: random.between(1, 2), leaseSeconds, ...sharersMax, named }];
 }
 
-/** Whether a feature is always in force. */
+/** Whether a feature is always active. */
 export function isPermanent({ startsAt, expiresAt }: Feature): boolean {
   return startsAt === undefined && expiresAt === undefined;
 }

@@ -17,7 +17,7 @@ export interface TravellerParts {
   readonly network: MemoryNetwork;
   readonly random: SeededRandom;
   readonly servers: readonly string[];
-  /** The features of the license in force, as far as products know. */
+  /** The features of the active license, as far as products know. */
   readonly features: () => readonly Feature[];
   readonly borrowMarginMs: number;
   readonly note: (who: string, what: string) => void;

@@ -32,9 +32,12 @@ export interface CustomerServerOptions {
   readonly storage: CustomerStorage;
   readonly identity: { readonly publicKey: string; readonly privateKeyPem: string };
   readonly vendorKeys: readonly string[];
-  /** The newest license file that the process has. The server installs it unless it is in force. */
+  /** The newest license file that the process has. The server installs it unless it is active. */
   readonly license: string;
-  /** Whether the office has recorded this start as the customer's first ever. Only then does an empty log open at once. */
+  /**
+   * Whether the office has recorded this start as the customer's first ever. Only then does an empty log open
+   * immediately.
+   */
   readonly isFirstStart: boolean;
   /**
    * The storage's `lossNoticedAtMs`. An empty log, or one that was not written since this value was set, recovers, and grants
@@ -112,7 +115,7 @@ export interface CustomerServer {
   /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */
   access(address: string, secret: string): Promise<ApiAccess>;
   /**
-   * Installs a newer file of the vendor, without a confirmation. Resolves once it is in force. `vendorKeys` replace
+   * Installs a newer file of the vendor, without a confirmation. Resolves once it is active. `vendorKeys` replace
    * those of the start.
    */
   installLicense(text: string, vendorKeys?: readonly string[]): Promise<void>;
@@ -124,7 +127,7 @@ export interface CustomerServer {
   figures(): HostedFigures | undefined;
   /**
    * Revokes the newest surplus grants of pools that have been above their count and overdraft for a day. The office must
-   * just have confirmed the license in force. A failure is logged.
+   * just have confirmed the active license. A failure is logged.
    */
   revokeSurplus?(): Promise<void>;
   /** Carries out an admin request for the vendor. */

@@ -200,7 +200,7 @@ describe('a change of the license', () => {
     expect(bob.frames.at(-1)).toContain('"grant"');
   });
 
-  it('queues racing checkouts at once, so that no later one overtakes them', async () => {
+  it('queues racing checkouts immediately, so that no later one overtakes them', async () => {
     const { customer } = await afterPurchase(1);
     const clients = [await customer.connect('bob'), await customer.connect('eve')];
     const startedMs = customer.world.nowMs;
@@ -209,7 +209,7 @@ describe('a change of the license', () => {
     expect(customer.world.nowMs).toBe(startedMs);
   });
 
-  it("is in force before the first checkout after a sleep, also with a new server's key", async () => {
+  it("is active before the first checkout after a sleep, also with a new server's key", async () => {
     const customer = await awake(seats(5));
     await customer.sleep();
     await customer.pass(hourMs);
@@ -221,7 +221,7 @@ describe('a change of the license', () => {
     expect(await customer.ask('bob', checkout)).toMatchObject(denied('NO_SEATS'));
   });
 
-  it('keeps the license in force if a file is not valid', async () => {
+  it('keeps the active license if a file is not valid', async () => {
     const customer = await awake();
     const forged = customer.license.replace(/"count": ?1/, '"count": 9');
     await expect(customer.until(customer.server.installLicense(forged))).rejects.toThrow(/signature/i);

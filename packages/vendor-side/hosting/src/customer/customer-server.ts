@@ -29,7 +29,7 @@ const startMsMax = 60_000;
 
 /**
  * Starts the server of one customer, and resolves once it serves: it has passed the deadlines that it missed, and the
- * license is in force. If it can't start, it releases everything and rejects, without calling `onFailed`.
+ * license is active. If it can't start, it releases everything and rejects, without calling `onFailed`.
  */
 export async function startCustomerServer(options: CustomerServerOptions): Promise<CustomerServer> {
   const customer = new RunningCustomer(options, await decideOpening(options));
@@ -236,7 +236,7 @@ class RunningCustomer implements CustomerServer {
       try {
         await controls.installLicense();
       } catch (error) {
-        // The customer can do nothing about a notice that the file is not in force.
+        // The customer can do nothing about a notice that the file is not active.
         this.#file = before;
         throw error;
       }

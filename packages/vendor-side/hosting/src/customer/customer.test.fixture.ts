@@ -14,7 +14,7 @@ import type { CustomerServer, CustomerServerOptions } from './customer-server-co
 
 export const minuteMs = 60_000;
 export const hourMs = 60 * minuteMs;
-/** The hold of the default lease. */
+/** The reclaim timeout of the default lease. */
 export const holdMs = 361_000;
 
 const keyOf = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));

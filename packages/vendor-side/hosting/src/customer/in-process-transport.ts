@@ -3,7 +3,7 @@ import { type Connection, LicError, type ListenOptions, type Transport } from '@
 /** The address on which a customer's server listens. It stands for the connections that the process hands over. */
 export const inProcessAddress = 'hosted://seats';
 
-/** The only transport of a customer's server. It takes connections from the process, and can't dial. */
+/** The only transport of a customer's server. It accepts connections from the process, and can't dial. */
 export class InProcessTransport implements Transport {
   readonly schemes = ['hosted'];
   readonly #privatePath: string | undefined;

@@ -15,7 +15,7 @@ type OpeningRecord = z.infer<typeof openingSchema>;
 
 /** Whether and when a customer's server opens for checkouts. */
 export interface Opening extends Pick<ServerHost, 'recovery' | 'openingWaitMs'> {
-  /** No client can hold a seat from before, so an empty log opens at once. */
+  /** No client can hold a seat from before, so an empty log opens immediately. */
   readonly isNew: boolean;
 }
 

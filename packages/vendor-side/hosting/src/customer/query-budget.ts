@@ -2,7 +2,9 @@ import { type Clock, TokenBucket } from '@lic/overload';
 
 /** The CPU time that the status and admin requests of one customer may take. */
 export const queryBudgetLimits = {
-  /** A token is a millisecond of work, so the rate is a tenth of the process. The burst lets a console open at once. */
+  /**
+   * A token is a millisecond of work, so the rate is a tenth of the process. The burst lets a console open immediately.
+   */
   workMs: { perSecond: 100, burst: 250 },
   /** The longest pause after one time slice, during which the whole process may have been suspended. */
   pauseMsMax: 10_000,

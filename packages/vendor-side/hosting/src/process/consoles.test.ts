@@ -113,7 +113,7 @@ it("serves a customer's own console and the vendor's listed pages, and no other 
   expect(rights).toEqual(['administer', 'administer', 'none']);
 });
 
-it('wakes no server for wrong secrets, delays their answers, and still admits the right one at once', async () => {
+it('wakes no server for wrong secrets, delays their answers, and still admits the right one immediately', async () => {
   const { world, enter, metric } = await setUp();
   const beganMs = world.runtime.monotonic();
   for (let attempt = 0; attempt < limits.failedAttempts.freeMax + 4; attempt++)

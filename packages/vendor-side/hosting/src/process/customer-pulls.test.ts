@@ -5,7 +5,7 @@ import { accessIdOf, HostingWorld, labelOf } from './testing/hosting-world.ts';
 const { pullEveryMs, pullGapMs, pullRates, pullRetryMs, pullWaitMsMax } = hostingLimits;
 const file = (number: number): string => `${labelOf(1)} file ${number}`;
 
-describe('changes arrive by themselves', () => {
+describe('changes arrive automatically', () => {
   it('installs a purchase before a denial, but pulls at most every ten seconds', async () => {
     const world = await HostingWorld.start();
     await world.connect(1);

@@ -46,7 +46,7 @@ interface CustomerPullsParts {
 
 /** The two ways to wait for a pull. Neither promise rejects. */
 interface Pull {
-  /** Resolves when the answer is in force, or the pull has failed. */
+  /** Resolves when the answer is active, or the pull has failed. */
   readonly ended: Promise<void>;
   /** Resolves then too, but at most a second after the pull began, so that two waits of one checkout don't add up. */
   readonly endedOrOverdue: Promise<void>;
@@ -146,7 +146,7 @@ export class CustomerPulls {
     return this.#inFlight;
   }
 
-  /** Pulls for the vendor, however recent the last pull is. Resolves to whether the answer is stored and in force. */
+  /** Pulls for the vendor, however recent the last pull is. Resolves to whether the answer is stored and in effect. */
   async refresh(): Promise<boolean> {
     await this.settled();
     this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;

@@ -152,7 +152,7 @@ export class HostedCustomer {
     return typeof server === 'string' ? refusalError(server) : server;
   }
 
-  /** Stops the server for good. Its sessions stay in the log. */
+  /** Stops the server permanently. Its sessions stay in the log. */
   async stop(): Promise<void> {
     this.#state.apply({ kind: 'retire' });
     this.#move.stop();

@@ -141,7 +141,7 @@ async function recover({ customerOf, clock, logger }: MaintenanceParts, label: s
   // The customer's files may have been put back from before a move.
   await customerOf(label).distrustRecord();
   return customerOf(label).whileStopped(async (storage) => {
-    // This comes first, so that no crash leaves a shortened log that grants at once.
+    // This comes first, so that no crash leaves a shortened log that grants immediately.
     await requireRecovery(storage, clock.runtime.now());
     const salvage = await salvageCustomer(storage, clock.runtime);
     const { damage, lastIndex, keptAt } = salvage;

@@ -29,7 +29,7 @@ async function closed() {
 }
 
 describe('a customer who moves out', () => {
-  it('loses its products, serves only the move, and is reported as closed at once', async () => {
+  it('loses its products, serves only the move, and is reported as closed immediately', async () => {
     const { world, product, backup } = await closed();
     expect([product.isClosed, backup.outcome]).toEqual([true, 'served']);
     expect(world.servers.map(({ options, isStopped }) => [options.isMovingOut, isStopped])).toEqual([

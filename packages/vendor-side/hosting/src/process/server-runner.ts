@@ -51,7 +51,7 @@ interface Running {
   readonly tenure: Tenure;
   /** The move for which the server serves only a backup. */
   readonly moveId: string | undefined;
-  /** The number of the license file in force. */
+  /** The number of the active license file. */
   file: number;
 }
 
@@ -98,7 +98,10 @@ export class ServerRunner {
     return this.#running.server;
   }
 
-  /** Stops the server, and takes the customer for `work`, which releases it. Afterwards the server may start at once. */
+  /**
+   * Stops the server, and takes the customer for `work`, which releases it. Afterwards the server may start
+   * immediately.
+   */
   async withTenure<Result>(work: (tenure: Tenure) => Promise<Result>): Promise<Result> {
     await this.stop();
     const tenure = await this.#take();

@@ -127,7 +127,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     return customer;
   }
 
-  /** Runs work at once for a customer who is awake, and otherwise when its turn to wake has come. */
+  /** Runs work immediately for a customer who is awake, and otherwise when its turn to wake has come. */
   function inTurn(label: string, cause: WakeCause, work: (customer: HostedCustomer) => Promise<void>): Promise<void> {
     const task = (): Promise<void> => work(customerOf(label));
     return customers.get(label)?.isAwake === true ? task() : wakeUps.run(label, cause, task);

@@ -104,7 +104,7 @@ class Site extends TestCustomer {
 }
 
 describe('seats above the license', { tags: ['slow'] }, () => {
-  it('are reported at once, and revoked after a day that a restart does not prolong', async () => {
+  it('are reported immediately, and revoked after a day that a restart does not prolong', async () => {
     const site = await Site.afterAddOn();
     const notice =
       'cad 1 has more seats in use than the license allows: 3 of 1. After 2026-01-02 00:05 UTC, the newest surplus grants will be revoked.';

@@ -50,7 +50,7 @@ export class VendorWork {
     }
   }
 
-  /** Runs the vendor's work while the server is stopped. Afterwards even a failed server may start at once. */
+  /** Runs the vendor's work while the server is stopped. Afterwards even a failed server may start immediately. */
   whileStopped<Result>(work: (storage: CustomerStorage) => Promise<Result>): Promise<Result> {
     return this.#withTenure((tenure) => work(tenure.storage).finally(() => tenure.release(undefined)));
   }

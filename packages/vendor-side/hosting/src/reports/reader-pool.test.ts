@@ -52,7 +52,7 @@ it("lets a customer wait for one of another's reports, not for all", async () =>
   expect(turns).toEqual(['ann', 'bob', 'ann', 'bob', 'ann']);
 });
 
-it('refuses a customer who has too many reports, and one that waits too long, and serves another at once', async () => {
+it('refuses a customer who has too many reports, and one that waits too long, and serves another immediately', async () => {
   const { world, turns, report } = poolOf();
   const long = report(ann, reportLimits.waitMsMax + 1);
   const waiting = Array.from({ length: reportLimits.pendingMax - 1 }, () => report(ann));

@@ -100,7 +100,7 @@ export type TakeRefusal = 'elsewhere' | 'unready';
 /** What can be wrong with a process on a shared storage. docs/reference/hosting.md explains each kind. */
 export type SharingProblem = 'storage' | 'storageFull' | 'lostCommits' | 'version' | 'clockDiffers' | 'spread';
 
-/** What a storage adds if several processes have it at once. */
+/** What a storage adds if several processes have it simultaneously. */
 export interface Sharing {
   /** This process among the others. It changes when the storage is restored. */
   readonly processId: string;

@@ -5,7 +5,7 @@ type Named = {
   customer: string;
 };
 
-/** A number that falls on some days. `until` is absent if it falls for good. */
+/** A number that falls on some days. `until` is absent if it falls permanently. */
 type Fall = {
   before: number;
   after: number;

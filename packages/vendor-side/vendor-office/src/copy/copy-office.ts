@@ -7,7 +7,7 @@ import type { OfficeStore, StoredItem } from '../store/office-store.ts';
 
 /** Options of {@link copyOffice}. */
 export interface CopyOptions {
-  /** Whether to close the source for good, so that the copy does not count as a restore. Default: false. */
+  /** Whether to close the source permanently, so that the copy does not count as a restore. Default: false. */
   readonly move?: boolean | undefined;
 }
 

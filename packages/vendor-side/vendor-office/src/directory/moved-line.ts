@@ -6,7 +6,10 @@ import { copyOf, rootJournal } from './layout.ts';
 
 const lineStart = '{"type":"moved","to":';
 
-/** The root journal's line that closes an office for good. Git carries it to the clones, and older releases refuse it. */
+/**
+ * The root journal's line that closes an office permanently. Git carries it to the clones, and older releases refuse
+ * it.
+ */
 export class MovedLine {
   readonly #office: string;
   /** The root journal and its acknowledged copy. */

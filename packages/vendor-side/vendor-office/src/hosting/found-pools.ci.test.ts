@@ -161,7 +161,7 @@ it('does not count an approval from before the sale, also for a process that kee
   expect((await office.pull({ file })).error?.code).toBe('NEEDS_CLERK');
 });
 
-it('serves a sale without a pool at once, but grants it no first start', async () => {
+it('serves a sale without a pool immediately, but grants it no first start', async () => {
   await using office = await restorableOffice();
   await office.restore();
   await office.post(sale);

@@ -294,7 +294,7 @@ describe('orders for hosted seats', () => {
 });
 
 describe("a hosting process's pull", () => {
-  it('needs the secret in force, and a new generation gets a file with a new server key', async () => {
+  it('needs the active secret, and a new generation gets a file with a new server key', async () => {
     await using office = await hostingOffice();
     const { body: record } = await office.redeem();
     expect(codeOf(await office.ask('/v1/hosting/pull', {}))).toBe('UNAUTHORIZED');

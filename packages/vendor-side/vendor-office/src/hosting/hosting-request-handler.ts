@@ -49,7 +49,7 @@ export class HostingRequestHandler {
     await Promise.all([this.#replacement.close(), this.#figures.close()]);
   }
 
-  /** Returns the hosting secret in force, if this is its pull token. Throws `UNAUTHORIZED`. */
+  /** Returns the active hosting secret, if this is its pull token. Throws `UNAUTHORIZED`. */
   async authenticate(token: string): Promise<HostingSecret> {
     const { office, startup } = this.#context;
     const catalog = await office.catalog();

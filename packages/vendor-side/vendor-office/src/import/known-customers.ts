@@ -29,7 +29,7 @@ export interface Known extends Pick<SaleState, 'customer' | 'kind'> {
   /** A further order signs a license file. */
   readonly needsVendorKey: boolean;
   readonly isRunning: boolean;
-  /** The hashes of the key in force, and of its old key. */
+  /** The hashes of the active key, and of its old key. */
   readonly keyTerms: readonly string[];
   /** Whether the customer has a key from another system, and whether that works. */
   readonly oldKeyState: 'none' | 'valid' | 'replaced';
@@ -118,7 +118,7 @@ export class KnownCustomers {
     return Array.from(neighborsOf(key)).flatMap((neighbor) => this.#byKey.get(secret.aliasOf(neighbor)) ?? []);
   }
 
-  /** The customer for whom a key is in force, even if the sale has ended. */
+  /** The customer for whom a key is active, even if the sale has ended. */
   holderOf(key: string): Known | undefined {
     const { terms } = readTypedKey(key, this.#secret);
     return terms

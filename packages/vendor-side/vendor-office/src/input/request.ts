@@ -36,7 +36,7 @@ export const requestSchema = z.strictObject({
     .array(z.strictObject({ name: name.optional(), address, key, hostId: hostIdSchema.optional() }))
     .min(1)
     .max(licenseLimits.serversMax),
-  /** The licenses that the customer reports to be in force. They are used only for warnings. */
+  /** The licenses that the customer reports to be active. They are used only for warnings. */
   licenses: z.array(licenseSchema).max(licenseFilesMax).optional(),
 });
 

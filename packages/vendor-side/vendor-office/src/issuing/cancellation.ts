@@ -16,7 +16,7 @@ export function expiredFeature(today: Day) {
   return { ...cancellationMark, count: 1, expiresAt: dateOf(today - 1) };
 }
 
-/** Whether a correction has left nothing in force. */
+/** Whether a correction has left nothing in effect. */
 export function grantsNothing({ lastDay, at }: Pick<LicenseEntry, 'lastDay' | 'at'>): boolean {
   return dayOf(lastDay) < dayOf(at);
 }

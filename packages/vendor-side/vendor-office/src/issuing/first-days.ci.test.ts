@@ -79,7 +79,7 @@ describe('seats begin when their first day begins in UTC+14', () => {
     expect(licensesIn(await sample.issue({ add: { plot: 1 }, for: '2y' }))).toContainEqual(first);
   });
 
-  it('and a stock of units has begun by then, with one counter for good', async () => {
+  it('and a stock of units has begun by then, with one counter permanently', async () => {
     await using sample = await office();
     const first = await sample.first({ stock: 1 }, { start: '2026-03-01' });
     expect(totalsAt(first, '2026-02-27T23:59:59Z', earliest)).toEqual([0, 50]);

@@ -162,7 +162,7 @@ it('a stock whose start is corrected to today can be used today', async () => {
 });
 
 describe('the catalog', () => {
-  it('may sell an add-on without borrow: its seats get the terms in force', async () => {
+  it('may sell an add-on without borrow: its seats get the active terms', async () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 25 });
     const added = await sample.issue({ add: { compare: 5 } });

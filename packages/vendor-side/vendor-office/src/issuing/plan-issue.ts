@@ -187,7 +187,7 @@ function applySteps(admitted: Admitted): Applied {
 }
 
 interface PlannedFile extends Applied, Pick<Draft, 'entry' | 'licenses'>, Pick<PoolChange['after'], 'pools'> {
-  /** Whether the order leaves nothing in force. */
+  /** Whether the order leaves nothing in effect. */
   readonly isCancelled: boolean;
   readonly featureNotes: readonly Cause[];
 }
@@ -345,7 +345,7 @@ function otherEntries(file: PlannedFile): JournalEntry[] {
   return entries;
 }
 
-/** Returns the `termsOf` in force. An earlier choice lasts as long as the customer has that product. */
+/** Returns the `termsOf` in effect. An earlier choice lasts as long as the customer has that product. */
 function chosenProduct({ order, steps, last }: Admitted, holdings: readonly Holding[]): string | undefined {
   const chosen = order.termsOf ?? (startsAnew(steps) ? undefined : last?.termsOf);
   if (holdings.some(({ product }) => product === chosen)) return chosen;
@@ -389,7 +389,7 @@ function checkNewName(customer: string, journal: Journal): void {
     throw refusal({ code: 'similarCustomer', customer, similar }, 'UNKNOWN_CUSTOMER');
 }
 
-/** Refuses an order that leaves nothing in force, unless it is a cancellation or a correction. */
+/** Refuses an order that leaves nothing in effect, unless it is a cancellation or a correction. */
 function checkCancellation({ order, steps, last }: Admitted): void {
   if (hasStep(steps, 'period')) return;
   if (startsAnew(steps)) throw refusal({ code: 'noProducts' });

@@ -27,7 +27,7 @@ export function isGrantedAgain(revocation: RevocationEntry, { licenses }: Custom
   const tookAll = (entry: LicenseEntry | undefined): boolean => {
     if (entry === undefined) return false;
     // The refund of a subscription's running period revokes too, but leaves the holdings of past periods. One process
-    // writes both lines at once, so they have the same time.
+    // writes both lines together, so they have the same time.
     const isRevokingRefund = entry.subscribed !== undefined && entry.at === revocation.at && grantsNothing(entry);
     return entry.holdings.length === 0 || isRevokingRefund;
   };

@@ -66,7 +66,7 @@ export const billedAtSchema = z.iso.datetime({
   error: 'expected a timestamp such as 2027-12-31T12:00:00Z',
 });
 
-/** A part of a subscription that the shop changes by itself. Without the shop's `id`, its product identifies it. */
+/** A part of a subscription that the shop changes automatically. Without the shop's `id`, its product identifies it. */
 const itemSchema = z.object({ id: z.string().optional(), product: z.string() });
 
 /** Tells a returning customer's subscriptions apart. The events of the first one have none. */

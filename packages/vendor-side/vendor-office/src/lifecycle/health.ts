@@ -135,7 +135,7 @@ export class Health {
     );
   }
 
-  /** Logs each warning when it begins, since a vendor may add a stand-by long after the service has started. */
+  /** Logs each warning when it begins, since a vendor may add a standby long after the service has started. */
   async #logWarnings(): Promise<void> {
     const warnings = await this.#service.office.store.warnings();
     for (const warning of warnings) if (!this.#warnings.includes(warning)) this.#logger.warn(warning);

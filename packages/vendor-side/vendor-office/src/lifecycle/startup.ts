@@ -9,7 +9,7 @@ import { Secret } from './secret.ts';
 import { ShopToken } from './shop-token.ts';
 
 /**
- * What a service does once, before its first change. A full disk, a missing stand-by, git's merge or a damaged root
+ * What a service does once, before its first change. A full disk, a missing standby, git's merge or a damaged root
  * journal only postpones that, and refreshes don't wait for it.
  */
 export class Startup {

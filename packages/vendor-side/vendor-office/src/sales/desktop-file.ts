@@ -51,7 +51,7 @@ export function desktopFile(
   const paidUntilMs = (dayOf(paidUntil(head) ?? undefined) + 1) * dayMs;
   const lastThirdMs = nowMs + Math.floor((Math.min(fileEndsAtMs - nowMs, 3660 * dayMs) * 2) / 3);
   const agedAtMs = isFinal ? nowMs + 36_600 * dayMs : lastThirdMs;
-  // A record that is due at once would pause the client.
+  // A record that is due immediately would pause the client.
   const urgentAtMs = Math.max(nowMs + hourMs, Math.min(agedAtMs, nextChange * dayMs, paidUntilMs));
   const times = {
     issuedAtMs: nowMs,

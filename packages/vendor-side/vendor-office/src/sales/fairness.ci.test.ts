@@ -68,7 +68,7 @@ it('a desktop that refreshes too often delays neither other customers nor its co
   expect(new Set((await Promise.all(flood)).map(({ status }) => status))).toEqual(new Set([200, 429]));
 });
 
-it('a concurrent signer signs for many customers at once', async () => {
+it('a concurrent signer signs for many customers simultaneously', async () => {
   await using served = await slowOffice({ isSerial: false });
   const tokens: string[] = [];
   for (const customer of 'abcdefgh') tokens.push(await served.tokenOf(await served.sell(customer)));

@@ -61,7 +61,7 @@ export class HostRecorder {
     this.#logger = logger;
   }
 
-  /** Returns at once, and never throws. A report that fits the activated host id does not touch the store. */
+  /** Returns immediately, and never throws. A report that fits the activated host id does not touch the store. */
   report(machine: Machine, request: RefreshRequest): void {
     const facts = stableFacts(request);
     if (facts.length === 0 || isExplainedBy(machine.hostId, facts) || this.#pending >= pendingMax) return;

@@ -7,7 +7,7 @@ const turnMsMax = 20_000;
 
 /**
  * Gives each customer one refresh at the signer, and each machine one in its customer's queue. So a signer that works
- * serially serves both round-robin, and a concurrent one signs for all customers at once.
+ * serially serves both round-robin, and a concurrent one signs for all customers simultaneously.
  *
  * A change must not wait here, because it holds a lock. That lock gives its customer one signature at a time too.
  */

@@ -91,7 +91,7 @@ export const serverCalls = {
       customer: customerIdSchema,
       atMs: z.int(),
       /**
-       * The identity keys of the license that is in force at the server. With them, a server that the vendor has replaced
+       * The identity keys of the license that is active at the server. With them, a server that the vendor has replaced
        * gets an answer instead of `NEEDS_CLERK`.
        */
       inForce: z.array(licenseServerSchema.shape.key).max(licenseLimits.serversMax).optional(),

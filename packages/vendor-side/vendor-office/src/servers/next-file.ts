@@ -5,7 +5,7 @@ import type { LicenseEntry } from '../journal/entries.ts';
 /** Who asks for the next file. */
 export interface Asker {
   readonly identity: string;
-  /** The identity keys of the license that is in force at the asking server. */
+  /** The identity keys of the license that is active at the asking server. */
   readonly inForce: readonly string[];
   /** The key that the next file should bring in. Default: the first in the order of the files. */
   readonly joining?: string | undefined;

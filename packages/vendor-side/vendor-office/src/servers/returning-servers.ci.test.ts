@@ -113,7 +113,7 @@ it('tells each machine once that a clerk has declined, and takes a repeated requ
   expect(await office.listed()).toHaveLength(1);
 });
 
-it('ends a request by itself once the old files have expired', async () => {
+it('ends a request automatically once the old files have expired', async () => {
   await using office = await subscribed(single);
   const key = await office.comeBack('2026-02-24');
   expect(await office.register(key, 1)).toEqual(withVendor);
@@ -164,7 +164,7 @@ it('takes no returning server without a proof of its identity', async () => {
   });
 });
 
-it('gives a machine only one of two new sales that it asks for at once', async () => {
+it('gives a machine only one of two new sales that it asks for simultaneously', async () => {
   await using office = await subscribed(single);
   const keys = [await office.comeBack('2026-03-01'), await office.comeBack('2026-03-01', 'other')];
   const answers = await Promise.all(keys.map((key) => office.register(key, 1)));

@@ -130,7 +130,7 @@ export class ServerRequestHandler {
   }
 
   /**
-   * Returns the last file that names a server. If the server says which keys are in force, it also gets the file that
+   * Returns the last file that names a server. If the server says which keys are active, it also gets the file that
    * replaces the next server, and learns whether it was replaced itself.
    *
    * @throws `REQUEST_INVALID`, `NEEDS_CLERK` or `SALE_ENDED`.

@@ -131,7 +131,7 @@ it('leads a living triad to three new servers that were accepted one by one, wit
   expect(seatsIn(licensesIn({ text: (await office.pull(4, [4, 5, 3])).next }))).toBe(7);
 });
 
-it('gives a replaced key no later seats, whoever asks, and whatever keys it says are in force', async () => {
+it('gives a replaced key no later seats, whoever asks, and whatever keys it says are active', async () => {
   await using office = await licensed(1, 2, 3);
   // Each key is replaced after another purchase, so its last file has this many seats.
   const lastSeats = new Map([1, 2, 3].map((n) => [n, 4 + n]));

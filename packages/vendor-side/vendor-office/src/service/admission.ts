@@ -3,7 +3,7 @@ import { tooManyRequests } from '@lic/interfaces/internal';
 import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, type Rate, TokenBucket } from '@lic/overload';
 import { networkOf } from '@lic/overload/internal';
 
-/** The limits of the vendor's service. A whole company may activate at once from one address. */
+/** The limits of the vendor's service. A whole company may activate simultaneously from one address. */
 export const serviceLimits = {
   bodyBytesMax: 65_536,
   /** The largest body of a hosting process's pull, which may have 30 days of 500 features and 100 000 personal keys. */

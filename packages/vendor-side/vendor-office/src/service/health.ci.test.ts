@@ -31,7 +31,7 @@ it.for([
   await using served = await httpOffice();
   const signer = { ...workingSigner };
   await served.start({ signers: [signer] });
-  // Virtual time would overtake the disk and the signer, so the parts that work answer at once.
+  // Virtual time would overtake the disk and the signer, so the parts that work answer immediately.
   const spies = {
     signer: vi.spyOn(signer, 'sign').mockResolvedValue(new Uint8Array()),
     journal: vi.spyOn(served.office.store, 'journal').mockResolvedValue({ customers: new Map(), editions: new Map() }),

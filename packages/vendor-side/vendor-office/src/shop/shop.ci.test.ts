@@ -90,7 +90,7 @@ it('lets only a clerk record a second sale that has waited during a refund', asy
   expect((await office.sold()).hasEnded).toBe(false);
 });
 
-it('takes a refunded add-on back for good', async () => {
+it('takes a refunded add-on back permanently', async () => {
   await using office = await openShop();
   expect(await office.post(sale, refund('a'), addOn)).toBe('recorded waiting recorded');
   await office.shop.accept(customer, 'refund-a');

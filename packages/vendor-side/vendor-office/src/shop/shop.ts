@@ -85,8 +85,8 @@ export class Shop {
   }
 
   /**
-   * Generates the shop's token, which replaces the last one at once. The office keeps only its hash. With `mayReduce`,
-   * reductions, ends and refunds of a subscription's periods need no clerk.
+   * Generates the shop's token, which replaces the last one immediately. The office keeps only its hash. With
+   * `mayReduce`, reductions, ends and refunds of a subscription's periods need no clerk.
    */
   newToken({ mayReduce = false }: { readonly mayReduce?: boolean | undefined } = {}): Promise<string> {
     return this.#token.replace({ mayReduce });

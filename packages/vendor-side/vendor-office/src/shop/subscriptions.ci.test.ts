@@ -124,7 +124,7 @@ it('grants what a list of paid periods says, however random subscriptions are sh
   expect(seen.size).toBe(4);
 });
 
-it('applies an upgrade in mid-period at once, and replaces the smaller product', async () => {
+it('applies an upgrade in mid-period immediately, and replaces the smaller product', async () => {
   await using office = await openShop();
   const upgrade = paid('b', '01-20 02-10', { products: { studio: 5 } });
   expect(await office.post(upgrade, paid('a', january), paid('c', february, 2))).toBe('recorded recorded recorded');
@@ -154,7 +154,7 @@ it.each([
   expect([await office.seats('01-19 01-20'), await office.waiting()]).toEqual([[5, seats], []]);
 });
 
-it('gives another desktop its place at once, and takes one only on the first day of a smaller period', async () => {
+it('gives another desktop its place immediately, and takes one only on the first day of a smaller period', async () => {
   await using office = await openShop();
   const { key = '' } = await office.shop.post(paid('a', january, { machines: 1 }));
   const service = await Activations.open(office.office, { signers: [signer] });

@@ -46,7 +46,7 @@ async function customer() {
   return { office, signed, codes, journal: () => readFile(directory.at(customerJournal('example')), 'utf8') };
 }
 
-it('files a statement once, also if it is checked twice at once, and mailed in between', async () => {
+it('files a statement once, also if it is checked twice simultaneously, and mailed in between', async () => {
   const { office, signed, journal } = await customer();
   const text = await signed(1);
   const both = await Promise.all([text, text.replaceAll('\n', '\r\n')].map((one) => office.checkStatement(one)));

@@ -24,7 +24,7 @@ export function isMerging(error: unknown): boolean {
 /**
  * A state of a store's servers that the vendor must end. An error of the store names it as `details.problem`.
  *
- * - `standby`: changes wait for a stand-by that is missing. Reads go on.
+ * - `standby`: changes wait for a standby that is missing. Reads go on.
  * - `behind`: the store lacks changes that this process has seen.
  * - `primaries`: several servers take changes, and the store can't choose one.
  */

@@ -202,8 +202,9 @@ export abstract class OfficeStore implements AsyncDisposable {
   /**
    * Calls `receive` with all journals and documents as they are at one moment. It may be slow, and changes may wait.
    *
-   * With `movedTo`, no change runs meanwhile, and the store is closed for good once `receive` has resolved: all methods,
-   * in all processes, then throw {@link officeMoved}. Only then does it resolve to its last {@link RestoreState}, if any.
+   * With `movedTo`, no change runs meanwhile, and the store is closed permanently once `receive` has resolved: all
+   * methods, in all processes, then throw {@link officeMoved}. Only then does it resolve to its last
+   * {@link RestoreState}, if any.
    */
   abstract export(
     receive: (items: AsyncIterable<StoredItem>) => Promise<void>,
@@ -217,7 +218,7 @@ export abstract class OfficeStore implements AsyncDisposable {
    */
   abstract import(items: AsyncIterable<StoredItem>): Promise<void>;
 
-  /** Whether every service that signs for this office sees a change here at once. */
+  /** Whether every service that signs for this office sees a change here immediately. */
   abstract isServed(): boolean;
 
   /** Whether this store may be a clerk's copy, whose changes reach a service only later. */

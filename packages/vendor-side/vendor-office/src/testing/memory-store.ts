@@ -28,7 +28,7 @@ export class MemoryStore extends OfficeStore {
     incarnation: async () => undefined,
   };
 
-  /** Without `delay`, the store answers at once. */
+  /** Without `delay`, the store answers immediately. */
   constructor(runtime: Runtime, delay?: AnswerDelay) {
     super();
     this.runtime = runtime;

@@ -83,7 +83,7 @@ export class SampleOffice implements AsyncDisposable {
   today = '2026-01-11';
   /** The time of day in UTC. */
   time = '09:00:00';
-  /** The licenses in force at the customer's. */
+  /** The active licenses at the customer's. */
   loaded: readonly License[] = [];
   readonly directory: TemporaryDirectory;
   office: Office;

@@ -121,7 +121,7 @@ export function testSkewedClocks(makeOffice: () => Promise<SkewedOffice>): void 
     expect(await right.active()).toEqual(['a', 'b']);
   });
 
-  it('a sale at a clock that is ahead can be used at once', async () => {
+  it('a sale at a clock that is ahead can be used immediately', async () => {
     const { right, wrong } = await twoProcesses(fortyDaysMs);
     await right.activate(await wrong.sell(), 'a');
     expect(await right.active()).toEqual(['a']);

@@ -67,7 +67,7 @@ function newRequest(feature: string, fields: object = {}) {
   return { key, user: 'ann', host: 'desk', feature, ...fields };
 }
 
-/** Appoints a viewer, and returns the secret once the stand-by knows it. */
+/** Appoints a viewer, and returns the secret once the standby knows it. */
 async function viewerToken(): Promise<string> {
   const token = randomUUID();
   const { server } = (await askHttp(`${control}/health`)).body;
@@ -156,7 +156,7 @@ it('denies with code and rule, by the license and by the policy, and masks other
     });
 });
 
-it('shows the names in a denial only to a caller with a token, also through a stand-by', async () => {
+it('shows the names in a denial only to a caller with a token, also through a standby', async () => {
   await post('checkout', newRequest('merge', { user: 'bob', host: 'bobs-laptop' }));
   const policy = triad.folder.at('policy.yaml');
   const rules = 'compare: { reserve: [{ group: design, count: 2 }] }, plenty: { include: [{ user: carol }] }';

@@ -147,7 +147,7 @@ async function anonymousAnswers(rank: number): Promise<ReadonlyMap<string, unkno
 async function expectNoNames(...codes: readonly string[]): Promise<void> {
   const notices = (await triad.status()).noticeDetails;
   for (const code of codes) expect(notices.find((one) => one.code === code)?.text, code).toMatch(names);
-  // One of them is a stand-by.
+  // One of them is a standby.
   for (const rank of [1, 2]) {
     const answers = await anonymousAnswers(rank);
     for (const code of codes) expect(JSON.stringify(answers.get('status'))).toContain(code);

@@ -166,7 +166,7 @@ describe('lic serve --check', () => {
     expect(await check()).toMatchObject({ code: 0, stdout: expect.stringContaining('in use by this server') });
   });
 
-  it('reports all errors at once', { tags: 'slow' }, async () => {
+  it('reports all errors together', { tags: 'slow' }, async () => {
     await site.init(2);
     await rm(site.at(2, 'license.lic'));
     await writeFile(site.at(2, 'data'), '');

@@ -142,6 +142,6 @@ it("maps another system's values", async () => {
   expect((await importing(text, '--map', 'a=b')).stderr).toContain('COLUMN:OLD=NEW');
 });
 
-it('says at once that it reads a large file', async () => {
+it('says immediately that it reads a large file', async () => {
   expect((await importing(sample + ' '.repeat(100_000))).stderr).toMatch(/^Reading .*\nChecking 4 rows/);
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { InProcessTriad } from '../../../testing/in-process-triad.ts';
 import { lic } from '../../../testing/lic.ts';
 
-it('a stand-by signs a statement, but no server does so for edited files or without a quorum', {
+it('a standby signs a statement, but no server does so for edited files or without a quorum', {
   tags: 'slow',
 }, async () => {
   await using triad = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 2, overdraft: 1 }]);
@@ -35,7 +35,7 @@ it('a stand-by signs a statement, but no server does so for edited files or with
   expect(JSON.parse(fromAny.stdout).statement).toMatchObject({ incomplete: ['MONTH_NOT_OVER'], seats: [{ peak: 3 }] });
 
   await client.close();
-  // If the leader stopped first, the stand-by could take over, and would step down only after an election timeout.
+  // If the leader stopped first, the standby could take over, and would step down only after an election timeout.
   for (const rank of triad.ranks) if (rank !== standBy && rank !== inControl) await triad.stop(rank);
   await triad.stop(inControl!);
   expect((await askStandBy()).stderr).toContain('NO_QUORUM');

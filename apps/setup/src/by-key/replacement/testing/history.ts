@@ -151,7 +151,7 @@ class History {
     return file;
   }
 
-  /** All files expire, and the customer pays: at once, or after a pause that has ended the waiting commands. */
+  /** All files expire, and the customer pays: immediately, or after a pause that has ended the waiting commands. */
   async #nextPeriod(): Promise<void> {
     const pauseDays = this.#random.pick([0, 0, 3, 90]);
     this.trace.push(`the next period is paid after a pause of ${pauseDays} days`);

@@ -19,7 +19,7 @@ type SignIn = Permission & Pick<SignInCommand, 'subject'>;
 
 /** The model's administrators: those with a name, those who have signed in, and the holders of the servers' `admin.token`. */
 export class ModelAdministrators {
-  /** The identity keys in the license in force. */
+  /** The identity keys in the active license. */
   servers: readonly string[] = [];
   #permissions: readonly Permission[] = [];
   /** The last action that each server has carried out itself. */

@@ -71,7 +71,7 @@ export class ModelBookings extends ModelNames {
         booking.count = Math.max(0, booking.count + Math.min(0, this.#room(booking.pool) ?? 0));
   }
 
-  /** Undefined if the pool is not in force. */
+  /** Undefined if the pool is not active. */
   #room(key: string): number | undefined {
     const pool = this.pool(key);
     const parts = pool === undefined ? [] : inForce(pool, this.timeMs);

@@ -87,7 +87,7 @@ export class ModelBorrows extends ModelCheckouts {
   }
 
   /**
-   * Counts an early return, and says whether the limit allows it: that of the license in force, else that of the
+   * Counts an early return, and says whether the limit allows it: that of the active license, else that of the
    * borrow.
    */
   #countReturn(borrow: Borrowed): boolean {

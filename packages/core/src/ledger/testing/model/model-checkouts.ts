@@ -164,7 +164,7 @@ export class ModelCheckouts extends ModelGrants {
     return undefined;
   }
 
-  /** The sources in force that may serve the request. Seats of named users can't be booked. */
+  /** The active sources that may serve the request. Seats of named users can't be booked. */
   #inForce(ask: Ask): readonly ModelSource[] {
     return this.usable(ask).filter((pool) => ask.book !== true || !isNamed(pool));
   }
@@ -178,7 +178,10 @@ export class ModelCheckouts extends ModelGrants {
     return denial('NOT_OPEN_YET', ask, { leftMs, earliestMs: this.timeMs + leftMs });
   }
 
-  /** Closes checkouts. No name opens before the hold of any of its pools has passed, or before an earlier wait ends. */
+  /**
+   * Closes checkouts. No name opens before the reclaim timeout of any of its pools has passed, or before an earlier
+   * wait ends.
+   */
   protected beginWait(waitMsMin = 0): void {
     this.isOpen = false;
     if (this.ledgerVersion < frozenWaitVersion) return;
@@ -190,7 +193,7 @@ export class ModelCheckouts extends ModelGrants {
     this.wait = { byName: new Map(names.map((name) => [name, waitMsOf(name)])), longestMs, waitedMs: 0 };
   }
 
-  /** No name opens before the hold of any of its pools under these settings has passed. */
+  /** No name opens before the reclaim timeout of any of its pools under these settings has passed. */
   protected prolongWait(settings: LedgerSettings): void {
     if (this.wait === null) return;
     const { byName, longestMs, waitedMs } = this.wait;

@@ -186,7 +186,7 @@ export class ModelGrants extends ModelBookings {
     return this.held.filter(({ key }) => keys.includes(key));
   }
 
-  /** The hold of a session without grants or queue entries. */
+  /** The reclaim timeout of a session without grants or queue entries. */
   protected baseHoldMs(): number {
     return holdOf(baseLeaseOf(this.settings), this.settings);
   }

@@ -27,7 +27,7 @@ export class ModelSources extends ModelPolicy {
   protected earlierSettings: LedgerSettings | undefined;
   /** The wait after forming or a recovery, from ledger version 15 on. Names that `byName` lacks have the longest. */
   protected wait: { byName: ReadonlyMap<string, number>; longestMs: number; waitedMs: number } | null = null;
-  /** A cache for the license in force. */
+  /** A cache for the active license. */
   #sources = { of: [] as readonly ModelFeature[], byFeature: new Map<string, readonly ModelSource[]>() };
 
   constructor(features: readonly ModelFeature[], open: InitializeCommand) {

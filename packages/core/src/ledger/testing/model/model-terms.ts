@@ -134,7 +134,7 @@ export function overdraftOf(parts: readonly ModelFeature[]): number {
   return sum(parts.map(({ overdraft = 0 }) => overdraft));
 }
 
-/** The parts that are in force now or later. */
+/** The parts that are active now or later. */
 export function ahead(pool: ModelPool, timeMs: number): readonly ModelFeature[] {
   return pool.parts.filter((part) => timeMs < endMs(part));
 }

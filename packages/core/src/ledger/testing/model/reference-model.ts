@@ -34,7 +34,7 @@ export type ModelCommand = Exclude<LedgerCommand, AssignCommand> | (AssignComman
 
 /**
  * The rules of the ledger written for reading, not for speed: linear searches, no running counters, and no derived
- * state. It has no limits, and ends everything due at once. Ids in commands are keys.
+ * state. It has no limits, and ends everything due immediately. Ids in commands are keys.
  */
 export class ReferenceModel extends ModelSpellings {
   #policyParts: readonly PolicyPartCommand[] = [];
@@ -110,7 +110,9 @@ export class ReferenceModel extends ModelSpellings {
     return false;
   }
 
-  /** A queued checkout that needs no free seat is granted at once. Others may share seats that one of them draws. */
+  /**
+   * A queued checkout that needs no free seat is granted immediately. Others may share seats that one of them draws.
+   */
   #serveOffers(): void {
     for (const entry of this.queue().filter(({ book }) => book !== true)) {
       const open = this.open(entry);

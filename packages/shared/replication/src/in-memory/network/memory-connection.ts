@@ -239,7 +239,7 @@ export class MemoryConnection implements Connection, Sender {
     this.#drainWaiters = [];
   }
 
-  /** Closes at once and sends a reset to the other side. */
+  /** Closes immediately and sends a reset to the other side. */
   #fail(kind: CloseKind, message: string): void {
     this.#out.dropTail();
     this.#push({ kind: 'reset' });

@@ -44,7 +44,7 @@ export interface MemoryListener {
   accept(link: MemoryLink): void;
 }
 
-/** Resets both ends at once. */
+/** Resets both ends simultaneously. */
 export function breakLink({ dialed, accepted, up, down }: MemoryLink): void {
   if (dialed === undefined && accepted === undefined) return;
   up.cut();

@@ -73,11 +73,11 @@ export interface MemoryNetwork {
   halfOpen(host: string, other: string, ways?: 'both' | 'one-way'): void;
   /**
    * Delays frames from `from` to `to` by `byMs` on the connections that are open now. The returned function resets
-   * these at `from` only. If `from` dials again at once, its old frames arrive after the first frames of the new
+   * these at `from` only. If `from` dials again immediately, its old frames arrive after the first frames of the new
    * connection.
    */
   lag(from: string, to: string, byMs: number): () => void;
-  /** Resets every connection of the host, or of the two, at both ends at once, also over blocked links. */
+  /** Resets every connection of the host, or of the two, at both ends simultaneously, also over blocked links. */
   resetAll(host: string, other?: string): void;
   /**
    * Kills the process on `host`: its callbacks are no longer called, and dials to it are refused. The others see its

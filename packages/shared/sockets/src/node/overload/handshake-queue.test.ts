@@ -133,7 +133,7 @@ it('alternates between fresh and patient connections, and takes last those that 
   expect(order[4]).toBe('expiring');
 });
 
-it('on a stand-by, makes a storm of clients wait for the leader, and serves patient clients', async () => {
+it('on a standby, makes a storm of clients wait for the leader, and serves patient clients', async () => {
   isSecondary = true;
   for (let at = 0; at < inFlightMax; at++) await connectAndSend('hello');
   await haveBegun(inFlightMax);

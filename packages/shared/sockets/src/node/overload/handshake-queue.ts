@@ -13,7 +13,9 @@ export interface HandshakeQueueOptions {
   readonly runtime: Runtime;
   /** How long an accepted connection may be silent before its handshake. */
   readonly silentMsMax: number;
-  /** Takes connections that don't begin with a TLS handshake, with all that was read. Absent: their handshakes fail. */
+  /**
+   * Accepts connections that don't begin with a TLS handshake, with all that was read. Absent: their handshakes fail.
+   */
   readonly takePlain?: (socket: Socket) => void;
   /** Called before the handshake of a connection begins. */
   readonly onBegin?: (socket: Socket) => void;
@@ -133,7 +135,7 @@ class Lane {
   }
 
   /**
-   * Takes the next connection for a handshake. In a storm, a stand-by (`isSecondary`) serves only the patient ones,
+   * Takes the next connection for a handshake. In a storm, a standby (`isSecondary`) serves only the patient ones,
    * since most other clients are served by the leader meanwhile, and leave.
    */
   next(nowMs: number, isSecondary: boolean): Waiting | undefined {

@@ -48,7 +48,7 @@ it.each([
   ['close', (client: Socket) => client.destroy()],
   ['reset', (client: Socket) => client.resetAndDestroy()],
 ])(
-  'reads a few sockets in each iteration when all %s at once, and each of them in the end',
+  'reads a few sockets in each iteration when all %s simultaneously, and each of them in the end',
   { tags: 'slow' },
   async (_, act) => {
     const { clients, events, received } = await setUp();

@@ -23,9 +23,9 @@ interface ReadSchedulerOptions extends Pick<ListenOptions, 'expectsFloods'> {
 
 /**
  * Keeps event-loop iterations short (guarantee B1 Servers come first). Node reads from all sockets
- * that have data or have closed before it runs a timer, which takes seconds if thousands send at once. So when reading
- * takes too long, all sockets pause, and unread bytes stay in the kernel. The sockets then resume a few at a time,
- * round-robin by address. Within an address, the socket that was read longest ago is first.
+ * that have data or have closed before it runs a timer, which takes seconds if thousands send simultaneously. So when
+ * reading takes too long, all sockets pause, and unread bytes stay in the kernel. The sockets then resume a few at a
+ * time, round-robin by address. Within an address, the socket that was read longest ago is first.
  */
 export class ReadScheduler {
   readonly #runtime: Runtime;

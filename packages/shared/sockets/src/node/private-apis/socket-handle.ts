@@ -17,7 +17,7 @@ function handleOf(socket: Socket & { readonly _handle?: Handle | null }): Handle
   return socket._handle;
 }
 
-/** Checks an accepted socket at once, since {@link stopReading} is first called under overload. */
+/** Checks an accepted socket immediately, since {@link stopReading} is first called under overload. */
 export function checkReadControl(socket: Socket): void {
   const handle = handleOf(socket);
   if (handle === null) return;
@@ -42,7 +42,7 @@ export function startReading(socket: Socket): void {
   if (handle?.reading === true) handle.readStart();
 }
 
-/** Checks an accepted socket at once, since {@link wasReset} decides whether its client's seats are freed. */
+/** Checks an accepted socket immediately, since {@link wasReset} decides whether its client's seats are freed. */
 export function checkResetDetection(socket: Socket): void {
   const handle = handleOf(socket);
   expectPrivateApi(handle === null || typeof handle.getpeername === 'function', 'socket._handle.getpeername');

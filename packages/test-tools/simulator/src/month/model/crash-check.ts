@@ -79,7 +79,7 @@ export function noteAnnouncedEnd(call: FailedCall, knowledge: Knowledge): void {
   seat.untilMs = Math.min(seat.untilMs, saidMs + promised.slackMs);
 }
 
-/** The hold has begun with the last heartbeat, which may be a quarter of a lease older than the crash. */
+/** The reclaim timeout has begun with the last heartbeat, which may be a quarter of a lease older than the crash. */
 function earliestEndOf({ crashSeenMs = -Infinity }: Seat, { holdMs }: Knowledge): number {
   return crashSeenMs + (holdMs * 3) / 4;
 }

@@ -44,7 +44,9 @@ export class Habits {
     await job.quit();
   }
 
-  /** The lengths of a job's operations. Most outlast a call's timeout, and the first may outlast the hold. */
+  /**
+   * The lengths of a job's operations. Most outlast a call's timeout, and the first may outlast the reclaim timeout.
+   */
   #blocksMs(): number[] {
     const usual = (): number => this.#random.between(1_000, 28_000);
     const firstMs = this.#random.chance(0.25) ? Math.floor(1.1 * this.#scene.knowledge.holdMs) : usual();
@@ -167,7 +169,7 @@ export class Habits {
     if (this.#random.chance(0.5)) await this.#goOn();
   }
 
-  /** An absence may end within the lease, within the hold, or after it. */
+  /** An absence may end within the lease, within the reclaim timeout, or after it. */
   #passAbsence(): Promise<void> {
     const { holdMs } = this.#scene.knowledge;
     return this.#random.chance(0.6) ? this.#pass(5_000, holdMs / 4) : this.#pass(holdMs / 4, 1.3 * holdMs);

@@ -22,7 +22,7 @@ const fileFunctions = [
 
 /**
  * Runs `work` with a temporary directory and an empty environment. The files are real, but each file operation
- * completes at once: the thread pool would answer at a random point of virtual time.
+ * completes immediately: the thread pool would answer at a random point of virtual time.
  */
 export async function inSandbox<Result>(work: (directory: string) => Promise<Result>): Promise<Result> {
   const directory = fs.mkdtempSync(join(tmpdir(), 'lic-month-'));

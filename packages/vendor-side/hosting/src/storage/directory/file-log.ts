@@ -76,7 +76,7 @@ export class FileLog implements CustomerLog {
       const damage = `${path} was damaged at byte ${log.damageOffset}.`;
       const keptAt = `${path}.damaged-${suffix}`;
       if (log.record === undefined || lastIndex === 0) {
-        // The record goes too, because it may say that an empty log can open at once.
+        // The record goes too, because it may say that an empty log can open immediately.
         await fileSystem.rename(path, keptAt);
         await fileSystem.syncFolder(dirname(path));
         return { damage, lastIndex: 0, keptAt };

@@ -31,7 +31,7 @@ export async function* readItems(fileSystem: FileSystem, root: string): AsyncGen
     for (const { label, log, usageSizes } of await Promise.all(instants)) {
       const layout = customerLayoutOf(root, label);
       if (log !== undefined) yield* logItemsOf(label, log);
-      // The documents follow the log, so that the stored license is not older than the one in force.
+      // The documents follow the log, so that the stored license is not older than the active one.
       yield* readDocuments(layout.documents, label);
       for (const [name, size] of usageSizes)
         for await (const piece of readPieces(fileSystem, join(layout.usage, name), size))
@@ -63,7 +63,7 @@ async function readInstant(fileSystem: FileSystem, root: string, label: string):
 
 function* logItemsOf(label: string, { record, contents, damageOffset }: LogFile): Generator<StoredItem> {
   if (damageOffset !== null) yield { kind: 'damage', label };
-  // The record alone may say that an empty log can open at once.
+  // The record alone may say that an empty log can open immediately.
   const isAllLost = damageOffset !== null && endOf(contents).index === 0;
   if (record !== undefined && !isAllLost) yield { kind: 'log', label, record, contents };
 }

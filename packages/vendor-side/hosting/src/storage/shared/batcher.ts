@@ -14,7 +14,7 @@ interface Waiting<Item, Result> {
   readonly reject: (error: unknown) => void;
 }
 
-/** Sends an item at once if few batches are in flight. Otherwise it joins the next batch (group commit). */
+/** Sends an item immediately if few batches are in flight. Otherwise it joins the next batch (group commit). */
 export class Batcher<Item, Result> {
   readonly #options: BatcherOptions<Item, Result>;
   readonly #waiting: Waiting<Item, Result>[] = [];

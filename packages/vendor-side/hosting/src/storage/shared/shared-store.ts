@@ -142,7 +142,7 @@ export interface CustomerRow extends CustomerMark {
   readonly hasLog: boolean;
 }
 
-/** The hold of a customer for which no change has named one: that of the default lease. */
+/** The reclaim timeout of a customer for which no change has named one: that of the default lease. */
 export const defaultHoldMs = 361_000;
 
 /** Raises a customer's term by one, if it is `expectedTerm`. */

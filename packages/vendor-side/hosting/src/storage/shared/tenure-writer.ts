@@ -56,7 +56,7 @@ export class TenureWriter {
     return this.unlessEnded(() => this.#queue.run(() => this.#write(operation)));
   }
 
-  /** Resolves once a write that began after this call has found the token in force (guarantee L2). */
+  /** Resolves once a write that began after this call has found the token valid (guarantee L2). */
   confirm(): Promise<void> {
     return this.unlessEnded(
       () =>

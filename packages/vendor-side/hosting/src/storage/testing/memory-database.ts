@@ -71,28 +71,30 @@ export class MemoryDatabase {
     this.#cutUntilMs.set(runtime, this.#world.nowMs + forMs);
   }
 
-  /** Kills the synchronous stand-by. Commits wait until another has replaced it, even if their calls fail meanwhile. */
+  /** Kills the synchronous standby. Commits wait until another has replaced it, even if their calls fail meanwhile. */
   killStandBy(replacedAfterMs: number): void {
     this.#standByBackAtMs = this.#world.nowMs + replacedAfterMs;
     this.#world.schedule(replacedAfterMs, () => this.#commitDue());
   }
 
-  /** Kills the primary. Nobody gets an answer until a stand-by is promoted. */
+  /** Kills the primary. Nobody gets an answer until a standby is promoted. */
   killPrimary(promotedAfterMs: number): void {
-    // The stand-by has received the first few of the waiting commits, and their callers never learn it.
+    // The standby has received the first few of the waiting commits, and their callers never learn it.
     const received = this.#commits.slice(0, this.#random.between(0, this.#commits.length));
     this.#commits = [];
     this.#primaryBackAtMs = this.#world.nowMs + promotedAfterMs;
     for (const { apply } of received) apply();
   }
 
-  /** Promotes a stand-by while some processes go on using the old primary. It answers reads, and commits nothing. */
+  /** Promotes a standby while some processes go on using the old primary. It answers reads, and commits nothing. */
   deposePrimary(users: readonly VirtualRuntime[], forMs: number): void {
     this.#deposed = { tables: this.tables.copy(), users, untilMs: this.#world.nowMs + forMs };
     this.killPrimary(1);
   }
 
-  /** Goes back to a copy of {@link MemoryDatabase.tables}, as a restore does, or the promotion of a stand-by that lags. */
+  /**
+   * Goes back to a copy of {@link MemoryDatabase.tables}, as a restore does, or the promotion of a standby that lags.
+   */
   goBackTo(older: MemoryTables, downForMs = 1): void {
     this.killPrimary(downForMs);
     this.tables = older.copy();

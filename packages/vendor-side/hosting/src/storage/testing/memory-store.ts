@@ -7,7 +7,7 @@ export type PlantedFault = 'writeIgnoresToken' | 'confirmIsRead';
 /** One call of a store, as the database sees it. */
 export interface Statement<Result> {
   readonly method: keyof SharedStore;
-  /** Whether the answer waits for a stand-by. Otherwise a deposed primary gives it too. */
+  /** Whether the answer waits for a standby. Otherwise a deposed primary gives it too. */
   readonly awaitsCommit: boolean;
   /** Whether it adds data, which a full disk refuses. A row that is updated in its page needs no room. */
   readonly needsRoom?: boolean;

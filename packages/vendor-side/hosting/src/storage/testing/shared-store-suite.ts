@@ -185,7 +185,7 @@ function takeoverCases(makeScene: MakeScene): void {
     ]);
   });
 
-  it('gives each term to one of two processes that ask at once', async () => {
+  it('gives each term to one of two processes that ask simultaneously', async () => {
     const { one, two } = await makeScene();
     for (let expectedTerm = 0; expectedTerm < 5; expectedTerm++) {
       const answers = await Promise.all(

@@ -34,7 +34,7 @@ export interface SaleState {
   readonly start: LicenseEntry;
   /** Whether the sale is for desktops, servers or hosted seats. Undefined for a trial and a single seat, which have no key. */
   readonly kind: Sale['kind'] | undefined;
-  /** The key in force. A new sale ends the keys of the one before. */
+  /** The active key. A new sale ends the keys of the one before. */
   readonly key: KeyEntry | undefined;
   /** The label of the customer's hosted server. Undefined unless the customer has had a key for hosted seats. */
   readonly label?: string | undefined;
@@ -112,7 +112,7 @@ export function whyEnded({ head, history }: SaleState, at: string): string | und
     : undefined;
 }
 
-/** The id of the move by which the sale has left hosted seats. It counts for good, also on one side of a fork. */
+/** The id of the move by which the sale has left hosted seats. It counts permanently, also on one side of a fork. */
 export function signedMoveOf({ history }: SaleState): string | undefined {
   return history.licenses.find(({ moveId }) => moveId !== undefined)?.moveId;
 }

@@ -31,7 +31,7 @@ export interface Draft extends OrderContext {
   readonly desktops: DesktopChange | undefined;
 }
 
-/** The licenses that are in force according to an order's requests. */
+/** The licenses that are active according to an order's requests. */
 export function reportedLicenses({ requests = [], rehost }: Order): readonly License[] {
   const all = [...requests, rehost].flatMap((request) => request?.licenses ?? []);
   return licensesInForce([...new Map(all.map((license) => [license.id, license])).values()]);

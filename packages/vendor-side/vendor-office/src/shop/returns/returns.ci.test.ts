@@ -82,7 +82,7 @@ it('needs no clerk if the deletion comes last, and takes all waiting orders alon
   expect(await served.held()).toEqual(['compare=3 until 2026-01-20', 'studio=5 until 2026-01-31']);
 });
 
-it('continues a customer if the deletion and the return arrive at once', async () => {
+it('continues a customer if the deletion and the return arrive simultaneously', async () => {
   await using served = await officeAfter(old);
   await Promise.all([served.shop.post(back), served.shop.post(deletion)]);
   expect([await served.names(), await served.shop.waiting()]).toEqual([['acme'], []]);

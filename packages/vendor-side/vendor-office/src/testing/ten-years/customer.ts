@@ -167,7 +167,7 @@ export class Customer {
     return hasFullList || new Set(dated.map((one) => one.reference)).size >= 20;
   }
 
-  /** A triad exchanges one server at a time, so the customer loads the file at once. Another rehost may follow. */
+  /** A triad exchanges one server at a time, so the customer loads the file immediately. Another rehost may follow. */
   async #rehost(site: Site): Promise<void> {
     const account = this.#account;
     const replaces = this.#random.pick(serverNames);

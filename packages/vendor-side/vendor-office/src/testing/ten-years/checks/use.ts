@@ -31,7 +31,7 @@ export function wasAnnounced({ feature, day }: Harm, sent: readonly SentFile[]):
     .some(({ cause }) => cause?.code === 'useEndsWithPool' && cause.until === dateOf(day - 1));
 }
 
-/** A file in force on a day. */
+/** A file in effect on a day. */
 type Moment = readonly [file: SentFile, day: number];
 
 const movable = featureNames.filter((feature) => !isStock(feature));
