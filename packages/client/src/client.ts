@@ -100,7 +100,7 @@ export interface ServerClient {
 
 /**
  * As {@link createClient}, without a default project. An owner of several clients passes `returns`, which finds the
- * lender of an old borrow.
+ * issuer of an old borrow.
  */
 export function createServerClient(options: ClientOptions, returns?: BorrowReturns): ServerClient {
   checkClientOptions(options);

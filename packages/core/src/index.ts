@@ -75,7 +75,7 @@ export { type TimelineLoss, timelineLosses } from './license/timeline/timeline-l
 export { describeLoss, describeTimeline, type TimelineTextOptions } from './license/timeline/timeline-text.ts';
 export { featureEndMs, featureStartMs } from './license/validity.ts';
 export { joinLicenses, splitLicenses, type VerifiedLicenses, verifyLicenses } from './license/verify-license-set.ts';
-export type { Asker, BorrowRule, PolicyDocument, PolicyRule, RuleView } from './policy/document.ts';
+export type { BorrowRule, PolicyDocument, PolicyRule, RequesterAttributes, RuleView } from './policy/document.ts';
 export type { Price, PriceList } from './policy/prices.ts';
 export type { DirectoryLookup } from './policy/user-groups.ts';
 export type { UnsignedReason, UsageBreak, UsageBreakCode } from './usage/breaks.ts';

@@ -12,9 +12,9 @@ const vendorSchema = z.object({ vendor: z.string(), vendorKeys: z.array(z.string
 export async function vendorAt(
   url: string,
   proxy: VendorProxy | undefined,
-  repeats: { readonly afterRefusedConnection?: boolean } = {},
+  retries: { readonly afterRefusedConnection?: boolean } = {},
 ): Promise<z.infer<typeof vendorSchema>> {
-  const answer = await postToVendor({ url, path: '/v1/vendor', body: {}, proxy, repeats });
+  const answer = await postToVendor({ url, path: '/v1/vendor', body: {}, proxy, retries });
   try {
     return vendorSchema.parse(JSON.parse(answer));
   } catch {

@@ -12,7 +12,7 @@ import * as z from 'zod';
 /** How long a request waits for its answer, ms. */
 export const rereadMsMax = 10_000;
 const serverPollMs = 1_000;
-const askerPollMs = 50;
+const requesterPollMs = 50;
 
 const outcomeSchema = z.discriminatedUnion('ok', [
   z.object({ ok: z.literal(true), needRestart: z.array(z.string()) }),
@@ -44,7 +44,7 @@ export function answerRereadRequests(data: string, runtime: Runtime, reread: () 
     await replaceFile(answer, JSON.stringify(await reread()), 0o640);
   };
   const poll = (): void => {
-    // If the disk refuses, the asker gets no answer and says so.
+    // If the disk refuses, the requester gets no answer and says so.
     if (!isOver) runtime.setTimer(serverPollMs, () => void take().then(poll, poll), { keepAlive: false });
   };
   poll();
@@ -69,7 +69,7 @@ export async function requestReread(data: string, runtime: Runtime): Promise<Rer
   });
   const untilMs = runtime.monotonic() + rereadMsMax;
   while (runtime.monotonic() < untilMs) {
-    await sleep(runtime, askerPollMs);
+    await sleep(runtime, requesterPollMs);
     const outcome = (await exists(request)) ? undefined : await readAnswer(answer).catch(() => undefined);
     if (outcome !== undefined) return outcome;
   }
@@ -85,7 +85,7 @@ export async function takesRereadRequest(data: string, runtime: Runtime): Promis
   await writeFile(request, '');
   const untilMs = runtime.monotonic() + 3 * serverPollMs;
   while (runtime.monotonic() < untilMs) {
-    await sleep(runtime, askerPollMs);
+    await sleep(runtime, requesterPollMs);
     if (!(await exists(request))) return true;
   }
   await rm(request, { force: true });

@@ -39,7 +39,7 @@ it('a server that is still forming rehearses once it is a standby', async () => 
 
 it.each([
   ['a leader', 'in-control', 500],
-  ['a stand-by with long election timeouts', 'standby', 3_001],
+  ['a standby with long election timeouts', 'standby', 3_001],
 ] as const)('%s does not rehearse', async (_, state, electionTimeoutMinMs) => {
   const { world, rehearse } = started(state, electionTimeoutMinMs);
   await world.run({ forMs: 60_000 });

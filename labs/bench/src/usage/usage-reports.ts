@@ -69,7 +69,7 @@ export async function measureUsageReports(plan: UsagePlan, report: Report): Prom
   report.note(
     `usage          ${shownNumber(triad.records)} records, generated and started in ${shownNumber(seconds)} s`,
   );
-  await dropHistoryOfStandBys(triad);
+  await dropHistoryOfStandbys(triad);
   await triad.until('the primary is in control', ({ inControl }) => inControl === 1);
   const views = viewsOf(triad);
   const dropSummaries = () =>
@@ -115,7 +115,7 @@ export async function measureUsageReports(plan: UsagePlan, report: Report): Prom
 }
 
 /** As `usage.keepDays` would. Otherwise the standbys would sum up their copies, on the same CPUs. */
-async function dropHistoryOfStandBys(triad: TriadUnderTest): Promise<void> {
+async function dropHistoryOfStandbys(triad: TriadUnderTest): Promise<void> {
   for (const name of serverNames.slice(1)) {
     const directory = join(triad.dataOf(name), 'usage');
     const files = (await readdir(directory)).filter((file) => file.endsWith('.jsonl')).sort();

@@ -143,8 +143,8 @@ export const failoverScenarios: readonly Scenario[] = [
     async play(player) {
       const leader = await player.fake({ features, id: 'ACME-2' });
       const control = { rank: 1, name: 'primary', key: leader.key, addresses: ['wss://127.0.0.1:1', leader.address] };
-      const standBy = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
-      expectFields('the seat', (await player.checkout(standBy, 'compare')).facts, { licenseId: 'ACME-2' });
+      const standby = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
+      expectFields('the seat', (await player.checkout(standby, 'compare')).facts, { licenseId: 'ACME-2' });
     },
   },
   {

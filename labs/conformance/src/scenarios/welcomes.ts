@@ -175,9 +175,9 @@ export const welcomeScenarios: readonly Scenario[] = [
       });
       const addresses = [plain.address.replace('tls:', 'tcp:')];
       const control = { rank: 2, name: 'secondary', key: strangersKey.publicKey, addresses };
-      const standBy = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
-      await expectError(player.checkout({ vendorKeys: standBy.vendorKeys, addresses }, 'compare'), 'ADDRESS_INVALID');
-      await expectError(player.checkout(standBy, 'compare', { controlWaitMs: 1_500 }), ['NO_QUORUM', 'NO_SERVER']);
+      const standby = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
+      await expectError(player.checkout({ vendorKeys: standby.vendorKeys, addresses }, 'compare'), 'ADDRESS_INVALID');
+      await expectError(player.checkout(standby, 'compare', { controlWaitMs: 1_500 }), ['NO_QUORUM', 'NO_SERVER']);
       expectEqual('the number of connections to the tcp:// address', connections, 0);
     },
   },

@@ -36,7 +36,7 @@ const faults: Readonly<Record<string, Fault>> = {
     await busy.expectService();
     await balancer.start();
   },
-  async 'a stand-by is killed'(busy, { pick }) {
+  async 'a standby is killed'(busy, { pick }) {
     const standby = pick(busy.cluster.postgres.standbys);
     await Promise.all([busy.work(), standby.kill()]);
     await busy.expectService();

@@ -33,11 +33,11 @@ async function checkOut(address: string, proxy: Tunnel | undefined, user = 'ann'
 
 /** nginx stands before a standby, so its clients are relayed. */
 async function startNginx() {
-  const standBy = triad.port((await triad.inSync()).inControl === 1 ? 2 : 1);
+  const standby = triad.port((await triad.inSync()).inControl === 1 ? 2 : 1);
   const ports = await freePorts();
   const config = withValues(block('nginx'), {
-    '127.0.0.1:7411': `127.0.0.1:${standBy}`,
-    '127.0.0.1:7412': `127.0.0.1:${standBy + 1}`,
+    '127.0.0.1:7411': `127.0.0.1:${standby}`,
+    '127.0.0.1:7412': `127.0.0.1:${standby + 1}`,
     'listen 8411': `listen 127.0.0.1:${ports.products}`,
     'listen 443': `listen 127.0.0.1:${ports.browsers}`,
     '/etc/lic-proxy': triad.folder.path,

@@ -20,7 +20,7 @@ import {
 export interface BorrowReturnsParts {
   readonly runtime: Runtime;
   readonly vendorKey: VendorKeys | undefined;
-  /** Sends a request to the lender. `server` is the identity key that has signed the token, if the store has one. */
+  /** Sends a request to the issuer. `server` is the identity key that has signed the token, if the store has one. */
   readonly send: (body: SessionlessRequest, server: string | undefined) => Promise<unknown>;
 }
 
@@ -88,7 +88,7 @@ export class BorrowReturns {
         () => false,
       );
     if (await record()) return true;
-    // The id may be lost with the file, so don't begin while the lender is unreachable.
+    // The id may be lost with the file, so don't begin while the issuer is unreachable.
     await this.#parts.send({ t: 'status' }, server).catch((error: unknown) => {
       if (!isLicError(error, 'REFUSED')) throw error;
     });

@@ -17,9 +17,9 @@ export function earlyReturnOf(
 ): EarlyReturn | undefined {
   const { feature, version, count, licenses } = token;
   const sources = entitlementsOf(licenses.map((text) => parseLicense(text))).get(feature) ?? [];
-  const lenders = sources
+  const borrowable = sources
     .filter((source) => source.pool.terms.borrow !== undefined && compareVersions(source.version, version) === 0)
     .map(({ pool, price = 1 }) => ({ seats: count * price, returnsMax: pool.terms.borrow?.returnsMax ?? Infinity }));
-  if (lenders.every(({ returnsMax }) => returnsMax === Infinity)) return undefined;
-  return lenders.every(({ seats, returnsMax }) => seats > returnsMax) ? 'never' : 'limited';
+  if (borrowable.every(({ returnsMax }) => returnsMax === Infinity)) return undefined;
+  return borrowable.every(({ seats, returnsMax }) => seats > returnsMax) ? 'never' : 'limited';
 }

@@ -13,7 +13,7 @@ import {
   type StoreDamage,
   type Timer,
 } from '@lic/interfaces';
-import { isOutOfReach, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
+import { isPathNotFound, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
 import { runtime as realRuntime } from '@lic/runtime';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
 import { LostFiles, type WritableStore } from './lost-files.ts';
@@ -481,7 +481,7 @@ class FileLogStore implements LogStore {
     } catch (error) {
       if (isOfCaller()) throw error;
       // The directory may have gone during the operation, which is no failure of the disk.
-      if (isOutOfReach(error) && !(error instanceof FinalFailure)) await this.#checkAttached();
+      if (isPathNotFound(error) && !(error instanceof FinalFailure)) await this.#checkAttached();
       const described = storeError(this.#directory, error);
       if (described.code === 'STORE_FAILED' && !described.retryable) this.#failure ??= described;
       throw this.#failure ?? described;

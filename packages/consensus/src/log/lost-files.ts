@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { FileSystem, OpenFile } from '@lic/interfaces';
-import { isOutOfReach } from '@lic/replication/internal';
+import { isPathNotFound } from '@lic/replication/internal';
 import { replaceAtomically } from '@lic/runtime/internal/files';
 import { copyBytes } from './directory-copy.ts';
 import { HeldFiles } from './held-files.ts';
@@ -51,7 +51,7 @@ export class LostFiles {
     const neededBefore = needed();
     const detached = await writer.detachedNames();
     const present = await this.#fileSystem.list(this.#directory).catch((error: unknown): string[] => {
-      if (isOutOfReach(error)) return [];
+      if (isPathNotFound(error)) return [];
       throw error;
     });
     // Other calls run meanwhile. They create a file before it is needed, and remove it after it is not.

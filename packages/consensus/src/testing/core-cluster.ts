@@ -343,10 +343,10 @@ export class CoreCluster {
   /** Repeats a snapshot whose receiver is silent, as the driver does. */
   #retrySnapshots({ id, core }: ClusterServer): void {
     for (const [to, { mode }] of core.state.peers) {
-      const isUnderWay = this.#transit.some(
+      const isInFlight = this.#transit.some(
         ({ from, message }) => (from === id || from === to) && message.type.startsWith('snapshot'),
       );
-      if (mode === 'snapshot' && !isUnderWay) core.step({ kind: 'snapshotFailed', to });
+      if (mode === 'snapshot' && !isInFlight) core.step({ kind: 'snapshotFailed', to });
     }
   }
 

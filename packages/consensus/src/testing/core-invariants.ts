@@ -83,8 +83,8 @@ export class CoreInvariants {
     const copies = this.#copies.get(keyOf(entry))?.size ?? 0;
     const needed = Math.min(...state.configurations.map(quorumOf));
     this.#demand(copies >= needed, `${entryText(entry)} was committed with ${copies} copies on disks, not ${needed}`);
-    const inForce = state.configurations.find((each) => each.index === entry.index);
-    if (entry.kind === 'config' && inForce !== undefined) this.configuration = inForce;
+    const active = state.configurations.find((each) => each.index === entry.index);
+    if (entry.kind === 'config' && active !== undefined) this.configuration = active;
   }
 
   /** A confirmed read must see everything that any server had committed when the read was requested. */

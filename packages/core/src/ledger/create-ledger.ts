@@ -265,9 +265,9 @@ export function createLedger(
     explainGroups: (user) => state.userGroups?.explain(user) ?? [],
     directoryLinks: () => state.userGroups?.links ?? [],
     directoryGroup: (directory) => state.directory.byName.get(directory),
-    explainPolicy: (feature, asker) => explainPolicy(state, feature, asker),
-    locateUser: (feature, asker) => locateUser(state, feature, asker),
-    locationDependencies: (feature, asker, code) => locationDependencies(state, feature, asker, code),
+    explainPolicy: (feature, requester) => explainPolicy(state, feature, requester),
+    locateUser: (feature, requester) => locateUser(state, feature, requester),
+    locationDependencies: (feature, requester, code) => locationDependencies(state, feature, requester, code),
     overReserved: () => viewOverReserved(state),
     idleMsFor(id) {
       const grant = state.grants.get(serialOf('g', id));

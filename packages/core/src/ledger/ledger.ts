@@ -1,6 +1,6 @@
 import type { LicError, StateMachine } from '@lic/interfaces';
 import type { License } from '../license/license.ts';
-import type { Asker, PolicyDocument } from '../policy/document.ts';
+import type { PolicyDocument, RequesterAttributes } from '../policy/document.ts';
 import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
 import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
@@ -165,15 +165,21 @@ export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyV
   userKey?(user: string): string;
   /** The groups of the active policy that this user is a member of. */
   groupsOf(user: string): readonly string[];
-  /** The verdict of a checkout's policy stage on one seat for `asker`, and the rules that match. Changes nothing. */
-  explainPolicy(feature: string, asker: Asker): PolicyExplanation;
-  /** Where the asker's user has or awaits seats, preferably of `feature`. O(grants + queue entries), in steps. */
-  locateUser?(feature: string, asker: Asker): Generator<void, ClientLocation | undefined>;
   /**
-   * The rules through which the asker's unknown host or address could reverse the outcome of a checkout. `code` is the
-   * denial without them, or undefined for a grant. O(rules).
+   * The verdict of a checkout's policy stage on one seat for `requester`, and the rules that match. Changes nothing.
    */
-  locationDependencies?(feature: string, asker: Asker, code: DenialCode | undefined): readonly LocationDependency[];
+  explainPolicy(feature: string, requester: RequesterAttributes): PolicyExplanation;
+  /** Where the requester's user has or awaits seats, preferably of `feature`. O(grants + queue entries), in steps. */
+  locateUser?(feature: string, requester: RequesterAttributes): Generator<void, ClientLocation | undefined>;
+  /**
+   * The rules through which the requester's unknown host or address could reverse the outcome of a checkout. `code` is
+   * the denial without them, or undefined for a grant. O(rules).
+   */
+  locationDependencies?(
+    feature: string,
+    requester: RequesterAttributes,
+    code: DenialCode | undefined,
+  ): readonly LocationDependency[];
   /** The features of which the policy reserves more seats than are licensed now. O(pools). */
   overReserved?(): readonly OverReservedView[];
   /** How long a grant may be idle before it is made *ending*, ms. Undefined if there is no limit, or no such grant. */

@@ -11,8 +11,8 @@ function file(id: string, feature: Partial<LicenseFeature> = {}, supersedes?: st
   return { ...sample, id, features, ...(supersedes && { supersedes }) };
 }
 
-function add(inForce: readonly License[], files: readonly License[]) {
-  const { licenses, added, dropped } = addLicenses(inForce, files, timeMs);
+function add(active: readonly License[], files: readonly License[]) {
+  const { licenses, added, dropped } = addLicenses(active, files, timeMs);
   return {
     ids: licenses.map(({ id }) => id),
     added: added.map(({ id }) => id),
@@ -26,8 +26,8 @@ describe('adding licenses', () => {
   });
 
   it('puts a successor, or a file with the same id, in the place of its predecessor', () => {
-    const inForce = [file('a'), file('b'), file('c')];
-    expect(add(inForce, [file('b', { count: 9 }), file('d', {}, ['a'])])).toEqual({
+    const active = [file('a'), file('b'), file('c')];
+    expect(add(active, [file('b', { count: 9 }), file('d', {}, ['a'])])).toEqual({
       ids: ['d', 'b', 'c'],
       added: ['d', 'b'],
       dropped: ['a superseded', 'b replaced'],
@@ -52,7 +52,7 @@ describe('adding licenses', () => {
     const ended = file('ended', { expiresAt: '2030-05-30', graceDays: 1 });
     const part = { name: 'merge', version: '1', count: 5, partOf: 'compare' };
     const mixed = { ...file('mixed'), features: [...ended.features, { name: 'merge', version: '1', count: 1 }] };
-    const inForce = [inGrace, { ...ended, features: [...ended.features, part] }, mixed];
-    expect(add(inForce, [file('later', { startsAt: '2031-01-01' })]).ids).toEqual(['grace', 'mixed', 'later']);
+    const active = [inGrace, { ...ended, features: [...ended.features, part] }, mixed];
+    expect(add(active, [file('later', { startsAt: '2031-01-01' })]).ids).toEqual(['grace', 'mixed', 'later']);
   });
 });

@@ -30,13 +30,13 @@ export function licenseEndMs({ features }: Pick<License, 'features'>): number {
  *
  * A successor takes the position of its predecessor, because the first license of a set decides the servers' addresses.
  */
-export function addLicenses(inForce: readonly License[], files: readonly License[], timeMs: number): LicenseAddition {
+export function addLicenses(active: readonly License[], files: readonly License[], timeMs: number): LicenseAddition {
   const byHash = new Map(files.map((license) => [licenseHash(license), license]));
-  for (const license of inForce) byHash.delete(licenseHash(license));
+  for (const license of active) byHash.delete(licenseHash(license));
   const fresh = [...byHash.values()];
-  const all = [...inForce, ...fresh];
+  const all = [...active, ...fresh];
   const dropped = all.flatMap((license): DroppedLicense[] => {
-    const isReplaced = (one: License): boolean => inForce.includes(one) && fresh.some(({ id }) => id === one.id);
+    const isReplaced = (one: License): boolean => active.includes(one) && fresh.some(({ id }) => id === one.id);
     if (isReplaced(license)) return [{ license, reason: 'replaced' }];
     const successor = all.find((other) => !isReplaced(other) && other.supersedes?.includes(license.id));
     if (successor !== undefined) return [{ license, reason: 'superseded', by: successor.id }];

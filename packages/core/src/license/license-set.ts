@@ -86,10 +86,10 @@ export const combineLicenses = (licenses: readonly License[]): License => {
     if (keysOf(other) !== keysOf(first))
       throw refusal(`${first.id} and ${other.id} differ in servers[].key`, keysOf(first), keysOf(other));
   }
-  const inForce = licensesInForce(licenses);
-  if (inForce.length === 0) throw refusal('each is superseded by another', 'one that no other supersedes', 'none');
+  const active = licensesInForce(licenses);
+  if (active.length === 0) throw refusal('each is superseded by another', 'one that no other supersedes', 'none');
   const before = new Map<string, LicensedFeature>();
-  for (const { id, features } of inForce)
+  for (const { id, features } of active)
     for (const feature of unpackFeatures(features)) {
       const key = `${feature.name} ${parseVersion(feature.version).join('.')}`;
       const known = before.get(key);
@@ -99,7 +99,7 @@ export const combineLicenses = (licenses: readonly License[]): License => {
       if (other === undefined) before.set(feature.name, { id, feature });
       else if (!agreeOnMetering(other.feature, feature)) throw conflictError(other, { id, feature }, 'metered');
     }
-  return { ...first, features: inForce.flatMap(({ features }) => features) };
+  return { ...first, features: active.flatMap(({ features }) => features) };
 };
 
 /** A feature and the id of its license. */

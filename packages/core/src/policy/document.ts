@@ -80,7 +80,7 @@ export interface PolicyDocument {
 }
 
 /** The requester of seats, by the properties that rules can match; '' if unknown. */
-export interface Asker {
+export interface RequesterAttributes {
   readonly user: string;
   readonly host: string;
   readonly project: string;

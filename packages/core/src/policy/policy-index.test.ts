@@ -1,7 +1,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readAddress, readRange } from './addresses.ts';
-import { type Asker, type PolicyDocument, type PolicyRule, selectorKinds, subjectRuleKinds } from './document.ts';
+import {
+  type PolicyDocument,
+  type PolicyRule,
+  type RequesterAttributes,
+  selectorKinds,
+  subjectRuleKinds,
+} from './document.ts';
 import { PolicyIndex } from './policy-index.ts';
 import { UserGroups } from './user-groups.ts';
 
@@ -38,7 +44,7 @@ const rule = fc
     const name = fc.constantFrom(...known.filter((one) => isStarred || one !== '*'));
     return name.map((one) => ({ ...rest, kind, by, name: one }));
   });
-const asker: fc.Arbitrary<Asker> = fc.record({
+const requester: fc.Arbitrary<RequesterAttributes> = fc.record({
   user: fc.constantFrom('ann', 'bob', 'eve', 'zoe'),
   host: fc.constantFrom('h1', 'h2', 'h3'),
   project: fc.constantFrom('', 'x'),
@@ -47,8 +53,8 @@ const asker: fc.Arbitrary<Asker> = fc.record({
   address: fc.constantFrom('', '10.1.2.3', '10.2.0.1', '::ffff:10.1.9.9', '2001:db8::1', '2001:db9::1', 'fe80::1%eth0'),
 });
 
-/** The rules of one part of the policy that match the asker, by linear search. */
-function scan(rules: readonly PolicyRule[], feature: string, who: Asker): readonly PolicyRule[] {
+/** The rules of one part of the policy that match the requester, by linear search. */
+function scan(rules: readonly PolicyRule[], feature: string, who: RequesterAttributes): readonly PolicyRule[] {
   const own = rules.filter((one) => one.feature === feature);
   const isNamed = ({ by, name = '' }: PolicyRule) => {
     switch (by) {
@@ -66,14 +72,14 @@ function scan(rules: readonly PolicyRule[], feature: string, who: Asker): readon
   };
   const isOther = ({ by, kind, name }: PolicyRule) =>
     name === '*' &&
-    (by === 'address' ? readAddress(who.address) !== undefined : who[by as keyof Asker] !== '') &&
+    (by === 'address' ? readAddress(who.address) !== undefined : who[by as keyof RequesterAttributes] !== '') &&
     !own.some((one) => one.by === by && one.kind === kind && isNamed(one));
   return own.filter((one) => isNamed(one) || isOther(one));
 }
 
 it('gives the same verdict as a linear search', { tags: 'slow' }, () => {
   fc.assert(
-    fc.property(fc.array(rule, { maxLength: 30 }), asker, (drawn, who) => {
+    fc.property(fc.array(rule, { maxLength: 30 }), requester, (drawn, who) => {
       const rules = drawn.map((one, at) => ({ ...one, line: at + 1 }));
       const own = scan(rules, 'compare', who);
       const star = scan(rules, '*', who);

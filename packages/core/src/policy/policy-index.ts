@@ -1,5 +1,5 @@
 import { allSteps } from '../steps/all-steps.ts';
-import type { Asker, PolicyDocument, PolicyRule, SettingKind } from './document.ts';
+import type { PolicyDocument, PolicyRule, RequesterAttributes, SettingKind } from './document.ts';
 import { membershipsOf } from './name-table.ts';
 import { type CountedRule, newCounted, Reservations, ReserveList } from './reservations.ts';
 import { type Memberships, RuleSet } from './rule-set.ts';
@@ -7,7 +7,7 @@ import { dimensionOf, type SubjectRule } from './rule-subjects.ts';
 import { UserGroups } from './user-groups.ts';
 import { foldDocument } from './user-names.ts';
 
-/** A `max` or `reserve` rule that applies to an asker, and the subject whose seats it counts. */
+/** A `max` or `reserve` rule that applies to a requester, and the subject whose seats it counts. */
 export interface Counted {
   readonly counted: CountedRule;
   readonly subject: string;
@@ -24,13 +24,13 @@ export interface FeaturePolicy {
 }
 
 /**
- * The verdict of a feature's rules on an asker. The counts in it are the policy's own, so they change with later
+ * The verdict of a feature's rules on a requester. The counts in it are the policy's own, so they change with later
  * grants.
  */
 export interface Verdict {
   /** The first `exclude` rule that applies. */
   readonly excludedBy: PolicyRule | undefined;
-  /** The first rule of the `include` list that applies, if it does not name the asker. */
+  /** The first rule of the `include` list that applies, if it does not name the requester. */
   readonly notIncludedBy: PolicyRule | undefined;
   readonly max: readonly Counted[];
   readonly reserve: readonly Counted[];
@@ -52,8 +52,8 @@ export function* ruleSetsOf(document: PolicyDocument): Generator<void, ReadonlyM
 }
 
 /**
- * A policy, indexed by subject. The rules for an asker are found by hash, in time that does not depend on the number of
- * rules.
+ * A policy, indexed by subject. The rules for a requester are found by hash, in time that does not depend on the number
+ * of rules.
  */
 export class PolicyIndex {
   readonly document: PolicyDocument;
@@ -62,7 +62,7 @@ export class PolicyIndex {
   readonly #memberships: Memberships;
   readonly #star: RuleSet;
   readonly #starReserves: ReserveList;
-  #last: { readonly feature: string; readonly asker: Asker; readonly verdict: Verdict } | undefined;
+  #last: { readonly feature: string; readonly requester: RequesterAttributes; readonly verdict: Verdict } | undefined;
 
   constructor(
     document: PolicyDocument,
@@ -90,24 +90,25 @@ export class PolicyIndex {
   }
 
   /**
-   * Applies a feature's rules to an asker. The last verdict is cached, because one command asks for it several times.
+   * Applies a feature's rules to a requester. The last verdict is cached, because one command asks for it several
+   * times.
    */
-  evaluate(feature: string, asker: Asker): Verdict {
+  evaluate(feature: string, requester: RequesterAttributes): Verdict {
     const last = this.#last;
-    if (last !== undefined && last.feature === feature && isSame(last.asker, asker)) return last.verdict;
-    const verdict = this.#evaluate(this.of(feature), this.#folded(asker));
-    this.#last = { feature, asker, verdict };
+    if (last !== undefined && last.feature === feature && isSame(last.requester, requester)) return last.verdict;
+    const verdict = this.#evaluate(this.of(feature), this.#folded(requester));
+    this.#last = { feature, requester, verdict };
     return verdict;
   }
 
   /**
-   * The rule that forbids an asker to borrow: the first `excludeBorrow` that applies, or else the first rule of an
-   * `includeBorrow` list that does not name the asker.
+   * The rule that forbids a requester to borrow: the first `excludeBorrow` that applies, or else the first rule of an
+   * `includeBorrow` list that does not name the requester.
    */
-  borrowBarredBy(feature: string, asker: Asker): PolicyRule | undefined {
+  borrowBarredBy(feature: string, requester: RequesterAttributes): PolicyRule | undefined {
     const { own, star } = this.of(feature);
     const found: SubjectRule[] = [];
-    for (const set of [own, star]) set.find(this.#folded(asker), this.#memberships, (rule) => found.push(rule));
+    for (const set of [own, star]) set.find(this.#folded(requester), this.#memberships, (rule) => found.push(rule));
     const [excludedBy] = found.filter(({ kind }) => kind === 'excludeBorrow').sort((a, b) => a.line - b.line);
     const list = own.firstIncludeBorrow ?? star.firstIncludeBorrow;
     const isListed = found.some((rule) => rule.kind === 'includeBorrow' && rule.feature === list?.feature);
@@ -131,16 +132,18 @@ export class PolicyIndex {
     return this.#sets.get(feature)?.settings.get(kind) ?? this.#star.settings.get(kind);
   }
 
-  #folded(asker: Asker): Asker {
+  #folded(requester: RequesterAttributes): RequesterAttributes {
     const { names } = this.#memberships.users;
-    const user = names.folded(asker.user);
-    const host = names.foldedHost(asker.host);
-    const via = asker.via && names.folded(asker.via);
-    return user === asker.user && host === asker.host && via === asker.via ? asker : { ...asker, user, host, via };
+    const user = names.folded(requester.user);
+    const host = names.foldedHost(requester.host);
+    const via = requester.via && names.folded(requester.via);
+    return user === requester.user && host === requester.host && via === requester.via
+      ? requester
+      : { ...requester, user, host, via };
   }
 
-  #evaluate(policy: FeaturePolicy, asker: Asker): Verdict {
-    const verdict = new VerdictBuilder(policy, asker, this.#memberships);
+  #evaluate(policy: FeaturePolicy, requester: RequesterAttributes): Verdict {
+    const verdict = new VerdictBuilder(policy, requester, this.#memberships);
     // The feature's own rules come first: its `include` list and priorities replace those for every feature.
     verdict.collect(policy.own);
     verdict.collect(policy.star);
@@ -148,10 +151,10 @@ export class PolicyIndex {
   }
 }
 
-/** Collects the rules that apply to an asker. */
+/** Collects the rules that apply to a requester. */
 class VerdictBuilder implements Verdict {
   readonly #policy: FeaturePolicy;
-  readonly #asker: Asker;
+  readonly #requester: RequesterAttributes;
   readonly #memberships: Memberships;
   excludedBy: SubjectRule | undefined;
   notIncludedBy: PolicyRule | undefined;
@@ -162,10 +165,10 @@ class VerdictBuilder implements Verdict {
   #isListed = false;
   #highestPriorityBy: SubjectRule | undefined;
 
-  constructor(policy: FeaturePolicy, asker: Asker, memberships: Memberships) {
+  constructor(policy: FeaturePolicy, requester: RequesterAttributes, memberships: Memberships) {
     this.#memberships = memberships;
     this.#policy = policy;
-    this.#asker = asker;
+    this.#requester = requester;
   }
 
   get priority(): number {
@@ -175,8 +178,8 @@ class VerdictBuilder implements Verdict {
   collect(set: RuleSet): void {
     this.#isListed = false;
     this.#highestPriorityBy = undefined;
-    set.find(this.#asker, this.#memberships, (rule) => this.#add(rule));
-    const { via } = this.#asker;
+    set.find(this.#requester, this.#memberships, (rule) => this.#add(rule));
+    const { via } = this.#requester;
     if (via !== undefined) set.find(accountOf(via), this.#memberships, (rule) => this.#addForService(rule));
     this.priorityBy ??= this.#highestPriorityBy;
     if (this.#hasList || set.firstInclude === undefined) return;
@@ -225,19 +228,19 @@ class VerdictBuilder implements Verdict {
     while (at > 0 && list[at - 1]!.counted.rule.line > rule.line) at--;
     const counted = {
       counted: countedOf(this.#policy, rule),
-      subject: subjectOf(rule, this.#asker, this.#memberships),
+      subject: subjectOf(rule, this.#requester, this.#memberships),
     };
     if (at === list.length) list.push(counted);
     else list.splice(at, 0, counted);
   }
 }
 
-/** An asker whom only rules on users and groups can name. */
-function accountOf(user: string): Asker {
+/** A requester whom only rules on users and groups can name. */
+function accountOf(user: string): RequesterAttributes {
   return { user, host: '', project: '', product: '', display: '', address: '' };
 }
 
-function isSame(a: Asker, b: Asker): boolean {
+function isSame(a: RequesterAttributes, b: RequesterAttributes): boolean {
   return (
     a.user === b.user &&
     a.via === b.via &&
@@ -253,9 +256,9 @@ function isSame(a: Asker, b: Asker): boolean {
  * The subject whose seats a rule counts. A `*` rule counts each user, host and so on separately. Other rules count all
  * their subjects together, as ''.
  */
-function subjectOf({ by, name }: SubjectRule, asker: Asker, { users }: Memberships): string {
+function subjectOf({ by, name }: SubjectRule, requester: RequesterAttributes, { users }: Memberships): string {
   if (name !== '*' || by === 'group' || by === 'hostGroup') return '';
-  return by === 'user' ? users.names.canonical(asker.user) : asker[by];
+  return by === 'user' ? users.names.canonical(requester.user) : requester[by];
 }
 
 function countedOf({ counted, reservations }: FeaturePolicy, rule: SubjectRule): CountedRule {

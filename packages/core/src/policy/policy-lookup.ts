@@ -1,8 +1,8 @@
-import type { Asker, PolicyDocument, PolicyRule } from './document.ts';
+import type { PolicyDocument, PolicyRule, RequesterAttributes } from './document.ts';
 import { PolicyIndex } from './policy-index.ts';
 import { type DirectoryLookup, UserGroups } from './user-groups.ts';
 
-const nobody: Asker = { user: '', host: '', project: '', product: '', display: '', address: '' };
+const nobody: RequesterAttributes = { user: '', host: '', project: '', product: '', display: '', address: '' };
 
 /** What a policy says about the users of a usage record, which names no product, display or address. */
 export class PolicyLookup {
@@ -39,11 +39,11 @@ export class PolicyLookup {
   ruleBehind(
     code: string,
     feature: string,
-    who: Pick<Asker, 'user' | 'host' | 'via'> & { readonly project?: string | undefined },
+    who: Pick<RequesterAttributes, 'user' | 'host' | 'via'> & { readonly project?: string | undefined },
   ): PolicyRule | undefined {
     this.#index ??= new PolicyIndex(this.#document, this.#groups);
-    const asker = { ...nobody, user: who.user, host: who.host, project: who.project ?? '', via: who.via };
-    const { excludedBy, notIncludedBy, max, reserve } = this.#index.evaluate(feature, asker);
+    const requester = { ...nobody, user: who.user, host: who.host, project: who.project ?? '', via: who.via };
+    const { excludedBy, notIncludedBy, max, reserve } = this.#index.evaluate(feature, requester);
     const { own, star } = this.#index.of(feature);
     const isForOthers = (rule: PolicyRule) => !reserve.some(({ counted }) => counted.rule === rule);
     const only = (rules: readonly PolicyRule[]) => (rules.length === 1 ? rules[0] : undefined);
@@ -57,7 +57,7 @@ export class PolicyLookup {
       case 'RESERVED':
         return only([...own.reserves, ...star.reserves].filter(isForOthers));
       case 'BORROW_NOT_ALLOWED':
-        return this.#index.borrowBarredBy(feature, asker);
+        return this.#index.borrowBarredBy(feature, requester);
       default:
         return undefined;
     }

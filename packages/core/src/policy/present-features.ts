@@ -7,8 +7,8 @@ import { featureGraceEndMs, featureStartMs } from '../license/validity.ts';
  * feature that has no seats at all then keeps those of its other periods.
  */
 export function presentFeatures(features: readonly LicenseFeature[], timeMs: number): readonly LicenseFeature[] {
-  const isInForce = (one: LicenseFeature): boolean => featureStartMs(one) <= timeMs && timeMs < featureGraceEndMs(one);
-  const present = featureNames(features.filter(isInForce));
+  const isActive = (one: LicenseFeature): boolean => featureStartMs(one) <= timeMs && timeMs < featureGraceEndMs(one);
+  const present = featureNames(features.filter(isActive));
   const isServedByOthers = (one: LicenseFeature): boolean => [...featureNames([one])].some((name) => present.has(name));
-  return features.map((one) => (!isInForce(one) && isServedByOthers(one) ? { ...one, count: 0, overdraft: 0 } : one));
+  return features.map((one) => (!isActive(one) && isServedByOthers(one) ? { ...one, count: 0, overdraft: 0 } : one));
 }

@@ -1,6 +1,6 @@
 import { AddressTable } from './address-table.ts';
 import { readRange } from './addresses.ts';
-import type { Asker, PolicyRule, SelectorKind, SettingKind } from './document.ts';
+import type { PolicyRule, RequesterAttributes, SelectorKind, SettingKind } from './document.ts';
 import { NameTable } from './name-table.ts';
 import { isSubjectRule, type SubjectRule } from './rule-subjects.ts';
 import { isQualified } from './user-domains.ts';
@@ -14,7 +14,7 @@ export interface Memberships {
 }
 
 /**
- * The rules for one feature, or for every feature, indexed by subject. Finding the rules for an asker takes one hash
+ * The rules for one feature, or for every feature, indexed by subject. Finding the rules for a requester takes one hash
  * lookup for each of its properties, whatever the number of rules, and one comparison for each pattern.
  */
 export class RuleSet {
@@ -57,17 +57,18 @@ export class RuleSet {
   }
 
   /**
-   * Calls `visit` with all rules that apply to the asker. A `*` rule applies if no other rule of its kind names the
-   * asker by the same property. Like a group, a pattern does not replace it.
+   * Calls `visit` with all rules that apply to the requester. A `*` rule applies if no other rule of its kind names the
+   * requester by the same property. Like a group, a pattern does not replace it.
    */
-  find(asker: Asker, groupsOf: Memberships, visit: (rule: SubjectRule) => void): void {
+  find(requester: RequesterAttributes, groupsOf: Memberships, visit: (rule: SubjectRule) => void): void {
     for (const [by, rules] of this.#named) {
-      if (by === 'group') rules.ofGroups(asker.user, groupsOf.users, visit);
-      else if (by === 'hostGroup') rules.ofAll(groupsOf.hosts.of(asker.host), visit);
-      else if (by === 'user' && isQualified(asker.user)) rules.ofQualified(asker.user, groupsOf.users.names, visit);
-      else if (by !== 'address' && asker[by] !== '') rules.of(asker[by], visit);
+      if (by === 'group') rules.ofGroups(requester.user, groupsOf.users, visit);
+      else if (by === 'hostGroup') rules.ofAll(groupsOf.hosts.of(requester.host), visit);
+      else if (by === 'user' && isQualified(requester.user))
+        rules.ofQualified(requester.user, groupsOf.users.names, visit);
+      else if (by !== 'address' && requester[by] !== '') rules.of(requester[by], visit);
     }
-    if (this.#hasRanges || this.#named.has('address')) this.#findByAddress(asker.address, visit);
+    if (this.#hasRanges || this.#named.has('address')) this.#findByAddress(requester.address, visit);
   }
 
   #findByAddress(address: string, visit: (rule: SubjectRule) => void): void {

@@ -21,7 +21,7 @@ export function isSubjectRule(rule: PolicyRule): rule is SubjectRule {
   return (subjectRuleKinds as readonly string[]).includes(rule.kind);
 }
 
-/** The property of an asker that a selector matches. Groups match users or hosts. */
+/** The property of a requester that a selector matches. Groups match users or hosts. */
 export const dimensionOf: Readonly<Record<SelectorKind, SelectorKind>> = {
   user: 'user',
   group: 'user',

@@ -96,7 +96,7 @@ export class SessionEvents {
     releaseIfClosed(this.#parts, grant.session);
     const binding = table.bindingOf(grant.session);
     const link = binding?.link ?? queue.linkBeingServed(grant.session);
-    if (link === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(link)) {
+    if (link === undefined ? signerGuard.isSignerNew : !signerGuard.trustsActive(link)) {
       this.#takeBack(grant.id);
       // The client reconnects and resumes.
       binding?.link.close();
@@ -185,7 +185,7 @@ export class SessionEvents {
     const { epoch, link } = binding;
     const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }, 'stored'), {
       session,
-      asker: ledger.session(session),
+      requester: ledger.session(session),
       items: [entry],
     });
     link.send(deniedMessage({ seq: checkoutSeq, claimed: entry, seesNames }, { epoch, denial: shown }));

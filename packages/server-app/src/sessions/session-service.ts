@@ -132,8 +132,12 @@ export class SessionService {
     const { ledger, options } = this.#parts;
     const { id, seq, session } = message;
     // A first request that is denied leaves no session that would say who asked.
-    const asker = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
-    const claimed = asker && { user: namesIn(message).user ?? asker.user, host: asker.host, via: asker.user };
+    const requester = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
+    const claimed = requester && {
+      user: namesIn(message).user ?? requester.user,
+      host: requester.host,
+      via: requester.user,
+    };
     const seesNames = link.hasRole === true || options.areNamesPublic;
     const denial = ledger.shownDenial(
       reply.denial,
@@ -145,7 +149,7 @@ export class SessionService {
       'stored',
     );
     this.#components.lastChance.denied(denial.code);
-    const request = { session, asker, items: isSeatRequest(message) ? itemsOf(message) : [] };
+    const request = { session, requester, items: isSeatRequest(message) ? itemsOf(message) : [] };
     return replyMessage(
       { id, seq, claimed, seesNames },
       { ...reply, denial: this.#components.withTimes(denial, request) },

@@ -4,7 +4,7 @@ export { lockDirectory, lockFileName } from './disk/directory-lock.ts';
 export { DiskError, FileInDoubt } from './disk/disk-errors.ts';
 export {
   closeQuietly,
-  isOutOfReach,
+  isPathNotFound,
   isUnreadable,
   nodeFileSystem,
   ReadFailure,

@@ -57,7 +57,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`a standby (${whyNoPostgres ?? 'rea
     const one = await start(url, 'one', warningsInto(warnings));
     expect(warnings.filter((text) => text.includes("don't wait for one"))).toHaveLength(1);
     await one.take('a');
-    await until('the stand-by has the takeover', () => standby.sql('select label from lic_hosting_customers', 'seats'));
+    await until('the standby has the takeover', () => standby.sql('select label from lic_hosting_customers', 'seats'));
 
     await primary.kill();
     await standby.promote();

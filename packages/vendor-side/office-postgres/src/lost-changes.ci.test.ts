@@ -27,7 +27,7 @@ async function pair({ isSynchronous }: { readonly isSynchronous: boolean }) {
     async cutOffStandby(): Promise<void> {
       const position = await primary.sql('select pg_current_wal_lsn()');
       const hasIt = `select pg_last_wal_replay_lsn() >= '${position}'`;
-      await until('the stand-by has caught up', async () => (await standby.sql(hasIt)) === 't');
+      await until('the standby has caught up', async () => (await standby.sql(hasIt)) === 't');
       await standby.kill();
     },
     /** Promotes the standby that was cut off. */

@@ -101,8 +101,9 @@ function Field({ look: { label, placeholder, isNumber }, value, suggestions, onT
 /** The verb `explain` needs a host. Without one, `policyExplain` says where the user was seen, or whether it matters. */
 async function askForecast(endpoint: Endpoint, request: TrialRequest, signal: AbortSignal) {
   const { host, user, feature, address, display, product, project, via } = request;
-  const asker = { user, feature, address, display, product, project, via };
-  const located = host === undefined ? await endpoint.admin({ verb: 'policyExplain', ...asker }, signal) : undefined;
+  const requester = { user, feature, address, display, product, project, via };
+  const located =
+    host === undefined ? await endpoint.admin({ verb: 'policyExplain', ...requester }, signal) : undefined;
   const assumedHost = host ?? located?.result.seen?.host ?? unknownHost;
   const { message, result } = await endpoint.admin({ verb: 'explain', ...request, host: assumedHost }, signal);
   const onHost = located?.result.dependsOn?.filter(({ property }) => property === 'host') ?? [];

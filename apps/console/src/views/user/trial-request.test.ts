@@ -4,8 +4,8 @@ import { type TrialField, trialProblem, trialRequest } from './trial-request.ts'
 
 it('sends every field of the form, and requests the other features on the same terms', () => {
   const terms = { version: '12.0', releasedAt: '2026-03-31', display: 'left', shareKey: 'job' };
-  const asker = { host: 'desk', address: '10.1.2.3', product: 'studio', project: 'apollo', via: 'web' };
-  const typed: Record<TrialField, string> = { ...terms, ...asker, count: '3', countMin: '2', more: ' mesh, sim ' };
+  const requester = { host: 'desk', address: '10.1.2.3', product: 'studio', project: 'apollo', via: 'web' };
+  const typed: Record<TrialField, string> = { ...terms, ...requester, count: '3', countMin: '2', more: ' mesh, sim ' };
   const item = { ...terms, count: 3, countMin: 2 };
   const more = ['mesh', 'sim'].map((feature) => ({ feature, ...item }));
   const request = { verb: 'explain', ...trialRequest('ann', 'cad', typed) };
@@ -14,7 +14,7 @@ it('sends every field of the form, and requests the other features on the same t
     user: 'ann',
     feature: 'cad',
     ...item,
-    ...asker,
+    ...requester,
     more,
   });
 });

@@ -42,7 +42,7 @@ const sale = { products: { cad: 9 }, for: `${saleDays}d`, machines: undefined, h
 const marginMs = 6_000;
 /** The values of `controlWaitMs`: for a call that waits in vain, for one that also needs an answer, and for any other. */
 const controlWaits = { inVain: 100, mixed: 300, ample: 20_000 } as const;
-const outOfReach = 'NO_SERVER: The hosted seats are unreachable.';
+const unreachableMessage = 'NO_SERVER: The hosted seats are unreachable.';
 
 /** The case ends with the first deviation from the model. */
 export function hostedCase(vendor: string, history: History, logins: readonly Login[]): Case {
@@ -284,7 +284,7 @@ class Performance {
     expectThat(tookMs < limitMs, `The call has waited until it gave up, with ${results.join(', ')}.`);
     // On a busy machine a timer can overtake the plan. The next plan begins with what is on the disk.
     const hasPauseEnded = pauseEndsOf(world.attempt).some((endMs) => world.nowMs < endMs && ann.nowMs() >= endMs);
-    const isRefusalLate = plan.needsRefusal && errors.some(({ message }) => message.includes(outOfReach));
+    const isRefusalLate = plan.needsRefusal && errors.some(({ message }) => message.includes(unreachableMessage));
     if (tookMs >= timeForPlan(plan, world) || hasPauseEnded || isRefusalLate) return;
 
     const messages = errors.map(({ message }) => ` ${message}`).join('');
@@ -299,14 +299,14 @@ class Performance {
     if (world.record?.place === 'own') expectEqual("the proxy's connections for own servers", this.#hosting.proxied, 0);
   }
 
-  #expectAdvice(error: Refusal, { isOutOfReach, isPaused }: Plan, process: number): void {
+  #expectAdvice(error: Refusal, { isUnreachable, isPaused }: Plan, process: number): void {
     if (error.code === 'LICENSE_KEY_UNKNOWN' && process !== this.#history.job) expectMessage(error, 'new key');
     const saysPaused = /The hosted seats of .+ are paused\. The seats are being moved/.test(error.message);
     expectEqual(`"the seats are called paused" in ${error.message}`, saysPaused, isPaused);
     expectThat(!/quorum/i.test(error.message), `The message is meant for a triad. ${error.message}`);
     if (isPaused) expectThat(!/proxy/i.test(error.message), `The message blames a proxy. ${error.message}`);
-    if (!isOutOfReach) return;
-    expectMessage(error, outOfReach);
+    if (!isUnreachable) return;
+    expectMessage(error, unreachableMessage);
     expectEqual(
       `"the advice on proxies is given" in ${error.message}`,
       error.message.includes(proxyAdvice),

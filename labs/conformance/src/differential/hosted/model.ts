@@ -37,7 +37,7 @@ interface Try {
   /** It tries for all of `controlWaitMs` in vain. */
   readonly waitsOut: boolean;
   /** The last addresses that it tries don't answer. */
-  readonly isOutOfReach: boolean;
+  readonly isUnreachable: boolean;
   /** The service has explained its failure with a move. */
   readonly isPaused: boolean;
 }
@@ -47,7 +47,7 @@ export interface Plan {
   /** The kind of the source and the licensee, or an error code. */
   readonly result: string;
   /** The error is that of addresses that don't answer. */
-  readonly isOutOfReach: boolean;
+  readonly isUnreachable: boolean;
   /** The error is that of a sale that is being moved. */
   readonly isPaused: boolean;
   /** The requests for each hosted key. */
@@ -79,7 +79,7 @@ const failed = (result: string): Try => ({
   isGranted: false,
   needsAnswer: false,
   waitsOut: false,
-  isOutOfReach: false,
+  isUnreachable: false,
   isPaused: false,
 });
 
@@ -128,14 +128,14 @@ function tryAt(world: World, { process, feature }: Call, buyer: Buyer, place: Pl
   const answered = { ...failed('UNKNOWN_FEATURE'), needsAnswer: true };
   if (place === 'own') return { ...answered, result: 'Own', isGranted: true };
   const { hosting, sales } = world;
-  const isOutOfReach = !hosting.isUp || place !== hosting.place || (place === 'hidden' && !hasProxy(process));
+  const isUnreachable = !hosting.isUp || place !== hosting.place || (place === 'hidden' && !hasProxy(process));
   const { isReplaced, hasEnded, isMoving } = sales[buyer];
-  if (!isOutOfReach && !isReplaced && !hasEnded && !isMoving)
+  if (!isUnreachable && !isReplaced && !hasEnded && !isMoving)
     return feature === 'cad' ? { ...answered, result: licensees[buyer], isGranted: true } : answered;
   // Only a refusal that the service confirms ends a call early.
-  if (isFinal(verdict)) return { ...failed(verdict), waitsOut: isOutOfReach };
-  if (verdict === moving) return { ...paused, waitsOut: isOutOfReach };
-  return { ...failed('NO_SERVER'), waitsOut: true, isOutOfReach };
+  if (isFinal(verdict)) return { ...failed(verdict), waitsOut: isUnreachable };
+  if (verdict === moving) return { ...paused, waitsOut: isUnreachable };
+  return { ...failed('NO_SERVER'), waitsOut: true, isUnreachable };
 }
 
 function tryVariable(world: World, call: Call): Try {
@@ -176,7 +176,7 @@ function tryActivation(world: World, call: Call, record: NonNullable<World['reco
   if (first.needsAnswer) return { ...part, pauseMs: answer === moving ? undefined : none, requests: [1, 1] };
   // A request for a record that is due writes no pause, so the failure may cause another.
   if (isDue) return { ...part, requests: [1, 2] };
-  const isUnexplained = first.waitsOut && !first.isOutOfReach && first.result === 'NO_SERVER' && !first.isPaused;
+  const isUnexplained = first.waitsOut && !first.isUnreachable && first.result === 'NO_SERVER' && !first.isPaused;
   if (!mayAsk && isUnexplained && nowMs >= restEndOf(attempt)) return askAfterRefusal(world, call, place);
   if (!mayAsk) return { ...part, requests: none };
   // The call does not wait if the trial serves it, so closing may cut the request short.
@@ -191,7 +191,7 @@ function withoutSeats({ history, hasTrialBegun }: World, failures: readonly Try[
   const outage = failures.find(({ result }) => result !== 'UNKNOWN_FEATURE');
   if (history.trial !== 'none' && (hasTrialBegun || outage === undefined)) return { result: 'trial Ann' };
   if (outage !== undefined)
-    return { result: outage.result, isOutOfReach: outage.isOutOfReach, isPaused: outage.isPaused };
+    return { result: outage.result, isUnreachable: outage.isUnreachable, isPaused: outage.isPaused };
   const hasSource = failures.length > 0 || history.hasDesktopKey;
   return { result: hasSource ? 'UNKNOWN_FEATURE' : 'SERVERS_NOT_CONFIGURED' };
 }
@@ -213,7 +213,7 @@ export function planOf(world: World, call: Call): Plan {
     waitsOut: tries.filter(({ waitsOut }) => waitsOut).length,
     needsAnswer: tries.some(({ needsAnswer }) => needsAnswer),
     needsRefusal: activation?.needsRefusal ?? false,
-    isOutOfReach: false,
+    isUnreachable: false,
     isPaused: false,
   };
   if (isLocal) return { ...effort, result: 'file Desk' };

@@ -77,16 +77,16 @@ export const recordScenarios: readonly FakeScenario[] = [
     let connections = 0;
     const { address } = player.own(await listen(() => void connections++));
     const control = { rank: 2, name: 'secondary', key: strangersKey.publicKey, addresses: [address] };
-    const standBy = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
-    const servers = [{ rank: 1, name: 'primary', address, key: standBy.key }];
-    standBy.license = await standBy.sign({ features, servers });
-    hosting.serveAt(standBy);
-    hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standBy.address];
+    const standby = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
+    const servers = [{ rank: 1, name: 'primary', address, key: standby.key }];
+    standby.license = await standby.sign({ features, servers });
+    hosting.serveAt(standby);
+    hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standby.address];
     const product = await customer.activated(impatient);
     const fail = () => expectError(product.checkout('compare'), 'NO_SERVER');
     await product.timed(async () => {
       await fail();
-      expectThat(standBy.all('hello').length > 0, 'The standby has got no hello.');
+      expectThat(standby.all('hello').length > 0, 'The standby has got no hello.');
     });
     // This call begins after the welcome, which names the other address.
     await fail();

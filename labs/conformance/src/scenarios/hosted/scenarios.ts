@@ -1,6 +1,6 @@
 import type { HostedScenario, Scenario } from '../../runner/scenario.ts';
 import { lastDayOfSale } from '../../servers/hosted-server.ts';
-import { lenderScenarios } from '../ordinary-day/lenders.ts';
+import { borrowIssuerScenarios } from '../ordinary-day/lenders.ts';
 import { moveScenarios } from '../ordinary-day/moves.ts';
 import { outageScenarios } from '../ordinary-day/outages.ts';
 import { serviceScenarios } from '../ordinary-day/service.ts';
@@ -32,6 +32,6 @@ export const hostedScenarios: readonly Scenario[] = [
   ...sharedScenarios,
   ...moveScenarios,
   ...outageScenarios,
-  ...lenderScenarios,
+  ...borrowIssuerScenarios,
   ...recordScenarios,
 ].map((scenario) => ({ ...scenario, name: `hosted seats: ${scenario.name}` }));

@@ -22,14 +22,14 @@ function showLoginPage(socket: Socket): void {
  */
 async function moveToHotel(player: Player): Promise<void> {
   const leader = await player.fake({ features, welcome: { settings: { repeatAfterMs: 250, leaseMs: 60_000 } } });
-  const standBy = await player.fake({ features, welcome: { state: 'standby' } });
+  const standby = await player.fake({ features, welcome: { state: 'standby' } });
   const gate = await player.gate(leader.address);
   // The standby has no gate: a client that keeps only one connection must get this one during the second call.
-  const target = { addresses: [gate.address, standBy.address], vendorKeys: leader.vendorKeys };
+  const target = { addresses: [gate.address, standby.address], vendorKeys: leader.vendorKeys };
   // The standby answers first. The C client would count it as reached if its welcome came during the second call.
   const releaseLeader = leader.holdBack();
-  const { write } = standBy;
-  standBy.write = (socket, text) => {
+  const { write } = standby;
+  standby.write = (socket, text) => {
     write(socket, text);
     releaseLeader();
   };

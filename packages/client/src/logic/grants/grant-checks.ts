@@ -95,12 +95,12 @@ export function notCoveredFailure({ reason, message }: NotCovered, feature: stri
  * cover.
  */
 export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[] {
-  const [inForce] = link.licenses;
-  if (inForce === undefined) return [];
+  const [active] = link.licenses;
+  if (active === undefined) return [];
   const nowMs = link.fetchedWallMs;
-  const due = holdings.all().filter((held) => held.licensed?.license !== inForce || held.validUntilMs <= nowMs);
+  const due = holdings.all().filter((held) => held.licensed?.license !== active || held.validUntilMs <= nowMs);
   const isOfTriad = ({ licensed }: Holding): boolean =>
-    licensed !== undefined && (licensed.license.names(link.server.key) || inForce.succeeds(licensed.license));
+    licensed !== undefined && (licensed.license.names(link.server.key) || active.succeeds(licensed.license));
   const foreign = new Set(due.filter((holding) => !isOfTriad(holding)));
   // These grants are recounted one by one, so that as many continue as the license allows.
   for (const holding of foreign) holdings.relicense(holding, undefined);
@@ -110,11 +110,11 @@ export function recheckHoldings(holdings: Holdings, link: ServerLink): Holding[]
       foreign.has(holding) && request !== undefined
         ? { kind: 'grant', request, answer: holding }
         : { kind: 'renewal', answer: holding };
-    const coverage = checkCoverage(inForce.entitlements, claim, { nowMs, held: holdings.seatsBeside(request) });
+    const coverage = checkCoverage(active.entitlements, claim, { nowMs, held: holdings.seatsBeside(request) });
     // The ledger keeps counting a grant by the terms of its checkout.
     if (coverage.isCovered)
       holdings.relicense(holding, {
-        license: inForce,
+        license: active,
         coverage: { ...coverage, use: (licensed?.coverage ?? coverage).use },
       });
     else if (licensed?.license.names(link.server.key) !== true || holding.validUntilMs <= nowMs)

@@ -12,7 +12,7 @@ const leftFractionMin = 1 / 2;
 const handshakeWaitFractionMax = 1 / 2;
 
 /** What a server announces while many clients are connected. */
-interface Crowd {
+interface ReconnectStorm {
   readonly returnOverMs?: number | undefined;
   readonly spreadOverMs?: number | undefined;
 }
@@ -38,7 +38,7 @@ export class ReconnectDelay {
   }
 
   /** Takes over what a server has announced. */
-  announce({ returnOverMs = 0, spreadOverMs = 0 }: Crowd): void {
+  announce({ returnOverMs = 0, spreadOverMs = 0 }: ReconnectStorm): void {
     this.#overMs = returnOverMs;
     this.#spreadMs = spreadOverMs;
   }

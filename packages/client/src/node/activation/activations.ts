@@ -18,7 +18,7 @@ import { HostedStore, type StoredHostedRecord } from './hosted-store.ts';
 import { postToVendor } from './post-to-vendor.ts';
 import { answerBytesMax, fieldsIn, haveSameFeatures, pathOf } from './record.ts';
 import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
-import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
+import { isExpired, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
 import { canRemove } from './removal.ts';
 import { unavailable, type VendorProxy, type VendorRequest } from './vendor-request.ts';
 
@@ -83,10 +83,10 @@ export class Activations implements ActivationCalls {
         this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, { keepAlive, limits: limitsFor(cause) }),
       // A call that waits for the answer keeps the process alive.
       postKey: (key, purpose) => {
-        const repeats = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
+        const retries = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
         return this.#post('/v1/activate', this.#request(key), {
           keepAlive: false,
-          repeats,
+          retries,
           limits: limitsFor(purpose),
         });
       },
@@ -164,7 +164,7 @@ export class Activations implements ActivationCalls {
     for (const record of await this.#store.read()) {
       const attempt = await this.attempts.read(record);
       const isPaid = nowMs < (record.paidUntilMs ?? Infinity) && attempt.refusal === undefined;
-      if (isPaid && (isSpent(record, nowMs) || this.attempts.isWithin(attempt, refreshTiming.retryMs))) return true;
+      if (isPaid && (isExpired(record, nowMs) || this.attempts.isWithin(attempt, refreshTiming.retryMs))) return true;
     }
     return false;
   }
@@ -255,10 +255,10 @@ export class Activations implements ActivationCalls {
 
   /** Posts a request that nothing else can replace, and so repeats it. */
   #postForUser(path: string, body: object): Promise<string> {
-    return this.#post(path, body, { repeats: { withinMs: this.#parts.controlWaitMs } });
+    return this.#post(path, body, { retries: { withinMs: this.#parts.controlWaitMs } });
   }
 
-  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'repeats' | 'limits'>): Promise<string> {
+  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'retries' | 'limits'>): Promise<string> {
     const { url, proxy, runtime } = this.#parts;
     return postToVendor({ url, path, body, proxy, runtime, ...how, signal: this.#closing.signal });
   }
@@ -275,7 +275,7 @@ export class Activations implements ActivationCalls {
     const attempt = await this.attempts.read(record);
     const { refusal } = attempt;
     const nowMs = this.#parts.runtime.now();
-    const isUrgent = nowMs >= record.urgentAtMs || isSpent(record, nowMs);
+    const isUrgent = nowMs >= record.urgentAtMs || isExpired(record, nowMs);
     const isRunningOut = isUrgent && refusal === undefined && (fileEndsAtMs ?? Infinity) < (paidUntilMs ?? Infinity);
     const problem = this.attempts.problemOf(attempt);
     return { licenseId, licensee, paidUntilMs, fileEndsAtMs, isRunningOut, problem };

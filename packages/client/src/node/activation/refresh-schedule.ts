@@ -18,7 +18,7 @@ export const refreshTiming = {
 const waitMsMax = { denied: 90_000, closing: 2000 } as const;
 
 /** Whether an activation's license file is unusable or has ended. */
-export const isSpent = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
+export const isExpired = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
   error !== undefined || nowMs >= fileEndsAtMs;
 
 interface ScheduleParts {
@@ -33,7 +33,7 @@ interface ScheduleParts {
 }
 
 interface Records {
-  readonly spent: readonly StoredRecord[];
+  readonly expired: readonly StoredRecord[];
   readonly usable: readonly StoredRecord[];
 }
 
@@ -75,7 +75,7 @@ export class RefreshSchedule {
   }
 
   /**
-   * Refreshes spent activations that have denied a call, despite the hour. Returns whether one is usable again.
+   * Refreshes expired activations that have denied a call, despite the hour. Returns whether one is usable again.
    * `beganMs` is the call's monotonic start: one request is enough for a call.
    */
   async revive(denying: readonly StoredRecord[], beganMs: number, signal?: AbortSignal): Promise<boolean> {
@@ -89,7 +89,7 @@ export class RefreshSchedule {
       this.#seenAtMs.set(licenseId, runtime.now());
     };
     await waitAtMost(runtime, Promise.all(denying.map(reviveOne)), waitMsMax.denied, signal);
-    const still = this.#spent(await store.read());
+    const still = this.#expired(await store.read());
     return denying.some(({ licenseId }) => !still.some((one) => one.licenseId === licenseId));
   }
 
@@ -125,12 +125,12 @@ export class RefreshSchedule {
   }
 
   #split(records: readonly StoredRecord[]): Records {
-    const spent = this.#spent(records);
-    return { spent, usable: records.filter((one) => !spent.includes(one)) };
+    const expired = this.#expired(records);
+    return { expired, usable: records.filter((one) => !expired.includes(one)) };
   }
 
-  #spent(records: readonly StoredRecord[]): readonly StoredRecord[] {
-    return records.filter((one) => isSpent(one, this.#parts.runtime.now()));
+  #expired(records: readonly StoredRecord[]): readonly StoredRecord[] {
+    return records.filter((one) => isExpired(one, this.#parts.runtime.now()));
   }
 
   /** Begins to refresh each activation that is due, if no process has done so within the hour. Returns all records. */
@@ -139,7 +139,7 @@ export class RefreshSchedule {
     const records = await store.read();
     const nowMs = Math.floor(runtime.now());
     const isFree = (last: Attempt): boolean => !attempts.isWithin(last, refreshTiming.hourMs);
-    for (const record of records.filter((one) => nowMs >= one.refreshAtMs || isSpent(one, nowMs)))
+    for (const record of records.filter((one) => nowMs >= one.refreshAtMs || isExpired(one, nowMs)))
       if (isFree(await attempts.read(record)) && !this.#flights.has(record.licenseId))
         void this.#begin(record, refreshTiming.waitMs, () => this.#request(record, nowMs, isFree));
     return records;
@@ -153,10 +153,10 @@ export class RefreshSchedule {
       if (!attempts.isRunning(seen)) {
         if (hasWaited && seen.code !== undefined) return void this.#endedMs.set(record.licenseId, runtime.monotonic());
         // The record is read after the attempt, because a process saves it before it ends its attempt.
-        const spent = this.#spent(await store.read()).find(({ licenseId }) => licenseId === record.licenseId);
+        const expired = this.#expired(await store.read()).find(({ licenseId }) => licenseId === record.licenseId);
         const isFree = (last: Attempt): boolean =>
           !attempts.isRunning(last) && (last.atMs ?? -Infinity) <= (seen.atMs ?? -Infinity);
-        if (spent === undefined || (await this.#request(spent, Math.floor(runtime.now()), isFree))) return;
+        if (expired === undefined || (await this.#request(expired, Math.floor(runtime.now()), isFree))) return;
       }
       await sleep(runtime, refreshTiming.pollMs, { keepAlive: false });
     }

@@ -5,15 +5,15 @@ import type { Attempts } from './attempts.ts';
 import { pathOf } from './record.ts';
 import type { StoredRecord } from './record-store.ts';
 
-/** A spent activation, and how it has denied a call. */
-interface SpentDenial {
+/** An expired activation, and how it has denied a call. */
+interface ExpiredDenial {
   readonly record: StoredRecord;
   readonly failure: Failure;
 }
 
-/** Finds the activations that have denied a call because they are spent. */
-export function spentDenials(spent: readonly StoredRecord[], failures: Failures): readonly SpentDenial[] {
-  return spent.flatMap((record) =>
+/** Finds the activations that have denied a call because they have expired. */
+export function expiredDenials(records: readonly StoredRecord[], failures: Failures): readonly ExpiredDenial[] {
+  return records.flatMap((record) =>
     [...failures]
       .filter(([{ name }, { code }]) => name.path === pathOf(record, 'lic') && (record.error || code === 'EXPIRED'))
       .map((failure) => ({ record, failure })),
@@ -36,7 +36,7 @@ export function lackingRecords(usable: readonly StoredRecord[], failures: Failur
 }
 
 /** Chooses among the denials of ended files, and says why that file was not refreshed. */
-export async function explained(denials: readonly SpentDenial[], attempts: Attempts): Promise<Failure | undefined> {
+export async function explained(denials: readonly ExpiredDenial[], attempts: Attempts): Promise<Failure | undefined> {
   const ended = denials.filter(({ record }) => record.error === undefined);
   const all = await Promise.all(ended.map(async (one) => ({ ...one, ...(await attempts.read(one.record)) })));
   const chosen = all.find(({ refusal }) => refusal === undefined) ?? all[0];

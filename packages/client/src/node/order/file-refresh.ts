@@ -1,6 +1,6 @@
 import type { LicError, Runtime } from '@lic/interfaces';
 import type { Activations } from '../activation/activations.ts';
-import { explained, lackingRecords, spentDenials } from '../activation/spent-denials.ts';
+import { expiredDenials, explained, lackingRecords } from '../activation/spent-denials.ts';
 import type { Refresh, Source } from '../sources/source.ts';
 import type { Failure } from './source-failures.ts';
 
@@ -26,11 +26,11 @@ export async function prepareFileRefresh(
   { runtime, signal, failures, sources }: FileRefreshParts,
 ): Promise<FileRefresh> {
   const beganMs = runtime.monotonic();
-  const { spent, usable } = await schedule.beforeCall(signal);
+  const { expired, usable } = await schedule.beforeCall(signal);
   let wasRevived = false;
   return {
     async refresh() {
-      const denying = spentDenials(spent, failures).map(({ record }) => record);
+      const denying = expiredDenials(expired, failures).map(({ record }) => record);
       const lacking = lackingRecords(usable, failures);
       const [isRevived, isChanged] = await Promise.all([
         denying.length > 0 && schedule.revive(denying, beganMs, signal),
@@ -41,6 +41,6 @@ export async function prepareFileRefresh(
       for (const source of failures.keys()) if (!source.servers) failures.delete(source);
       return sources();
     },
-    explainExpiry: async () => (wasRevived ? undefined : explained(spentDenials(spent, failures), attempts)),
+    explainExpiry: async () => (wasRevived ? undefined : explained(expiredDenials(expired, failures), attempts)),
   };
 }

@@ -14,18 +14,18 @@ const seatsOf = ({ triad }: ServedTriad): number =>
 
 /** Two triads of one vendor, and a store with a borrow of the first. */
 async function borrowed(featuresOfOther = features) {
-  const lender = await serveTriad(features);
-  const other = await serveTriad(featuresOfOther, lender);
-  for (const { triad } of [lender, other]) triad.setLeader(1);
-  const { vendorKey, network, world } = lender;
+  const issuer = await serveTriad(features);
+  const other = await serveTriad(featuresOfOther, issuer);
+  for (const { triad } of [issuer, other]) triad.setLeader(1);
+  const { vendorKey, network, world } = issuer;
   const common = { vendorKey, runtime: world.runtime('laptop'), identity: { user: 'ann', host: 'laptop' } };
   const connect: SourceListParts['connect'] = ({ addresses }, returns) =>
     createServerClient(
       { ...common, servers: addresses, transports: [network.transport('laptop')], controlWaitMs: 500 },
       returns,
     );
-  const store = delayedStore(lender.world);
-  await lender.run(connect(lender).client.borrow('compare', { store, for: hourMs }));
+  const store = delayedStore(issuer.world);
+  await issuer.run(connect(issuer).client.borrow('compare', { store, for: hourMs }));
   const sourcesOf = (...triads: readonly ServedTriad[]) => {
     const settings = triads.map(({ addresses }) => ({ addresses, paths: [] }));
     const noFiles = { directories: [], trial: undefined, localLicenses: false, licenseStore: undefined };
@@ -37,61 +37,61 @@ async function borrowed(featuresOfOther = features) {
   const bringUp = (triad: ServedTriad): void => {
     triad.refuse = () => undefined;
   };
-  return { lender, other, store, sourcesOf, takeDown, bringUp };
+  return { issuer, other, store, sourcesOf, takeDown, bringUp };
 }
 
-test('a return fails and keeps the file while its lender is down, although other servers answer', async () => {
-  const { lender, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
-  takeDown(lender);
-  expect(await lender.run(sourcesOf(lender, other).returnBorrow(store)).catch(errorCode)).toBe('NO_SERVER');
+test('a return fails and keeps the file while its issuer is down, although other servers answer', async () => {
+  const { issuer, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
+  takeDown(issuer);
+  expect(await issuer.run(sourcesOf(issuer, other).returnBorrow(store)).catch(errorCode)).toBe('NO_SERVER');
   expect(await store.load()).toContain('"disabled"');
 
-  bringUp(lender);
-  await lender.run(sourcesOf(other, lender).returnBorrow(store));
-  expect([seatsOf(lender), await store.load()]).toEqual([0, undefined]);
+  bringUp(issuer);
+  await issuer.run(sourcesOf(other, issuer).returnBorrow(store));
+  expect([seatsOf(issuer), await store.load()]).toEqual([0, undefined]);
 });
 
-test('a return that its lender has confirmed needs no other servers', async () => {
-  const { lender, other, store, sourcesOf, takeDown } = await borrowed();
+test('a return that its issuer has confirmed needs no other servers', async () => {
+  const { issuer, other, store, sourcesOf, takeDown } = await borrowed();
   takeDown(other);
-  await lender.run(sourcesOf(other, lender).returnBorrow(store));
-  expect([seatsOf(lender), await store.load()]).toEqual([0, undefined]);
+  await issuer.run(sourcesOf(other, issuer).returnBorrow(store));
+  expect([seatsOf(issuer), await store.load()]).toEqual([0, undefined]);
 });
 
-test('a return succeeds if all servers answer and none is the lender, as after a move', async () => {
+test('a return succeeds if all servers answer and none is the issuer, as after a move', async () => {
   const { other, store, sourcesOf } = await borrowed();
   await other.run(sourcesOf(other).returnBorrow(store));
   expect(await store.load()).toBeUndefined();
 });
 
 test('a file without a token needs only one answer', async () => {
-  const { lender, other, store, sourcesOf, takeDown } = await borrowed();
+  const { issuer, other, store, sourcesOf, takeDown } = await borrowed();
   await store.save(JSON.stringify({ pending: 'a'.repeat(22) }));
-  takeDown(lender);
-  await lender.run(sourcesOf(lender, other).returnBorrow(store));
+  takeDown(issuer);
+  await issuer.run(sourcesOf(issuer, other).returnBorrow(store));
   expect(await store.load()).toBeUndefined();
 });
 
-test("a new borrow at other servers does not replace a return that the lender hasn't confirmed", async () => {
-  const { lender, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
-  takeDown(lender);
-  await lender.run(sourcesOf(lender).returnBorrow(store)).catch(() => {});
-  const borrow = () => lender.run(sourcesOf(other, lender).borrow('compare', { store, for: hourMs }));
+test("a new borrow at other servers does not replace a return that the issuer hasn't confirmed", async () => {
+  const { issuer, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
+  takeDown(issuer);
+  await issuer.run(sourcesOf(issuer).returnBorrow(store)).catch(() => {});
+  const borrow = () => issuer.run(sourcesOf(other, issuer).borrow('compare', { store, for: hourMs }));
   await expect(borrow()).rejects.toThrow('mem://primary:1');
-  expect([seatsOf(lender), seatsOf(other)]).toEqual([1, 0]);
+  expect([seatsOf(issuer), seatsOf(other)]).toEqual([1, 0]);
 
-  bringUp(lender);
+  bringUp(issuer);
   await borrow();
-  expect([seatsOf(lender), seatsOf(other)]).toEqual([0, 1]);
+  expect([seatsOf(issuer), seatsOf(other)]).toEqual([0, 1]);
 });
 
 test('servers that lack the feature neither end a borrow nor hide an outage of those that have it', async () => {
-  const { lender, other, sourcesOf, takeDown } = await borrowed(features.map((one) => ({ ...one, name: 'view' })));
+  const { issuer, other, sourcesOf, takeDown } = await borrowed(features.map((one) => ({ ...one, name: 'view' })));
   const borrow = (sources: SourceOrder) =>
-    lender.run(sources.borrow('compare', { store: delayedStore(lender.world), for: hourMs }));
-  await borrow(sourcesOf(other, lender));
-  expect(seatsOf(lender)).toBe(2);
+    issuer.run(sources.borrow('compare', { store: delayedStore(issuer.world), for: hourMs }));
+  await borrow(sourcesOf(other, issuer));
+  expect(seatsOf(issuer)).toBe(2);
 
-  takeDown(lender);
-  expect(await borrow(sourcesOf(lender, other)).catch(errorCode)).toBe('NO_SERVER');
+  takeDown(issuer);
+  expect(await borrow(sourcesOf(issuer, other)).catch(errorCode)).toBe('NO_SERVER');
 });

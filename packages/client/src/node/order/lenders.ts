@@ -13,7 +13,7 @@ import type { ServerSeats, Source } from '../sources/source.ts';
 import { recentOutage } from './next-step.ts';
 import { areForeignServers, type Failure } from './source-failures.ts';
 
-interface LendersParts {
+interface BorrowIssuersParts {
   readonly runtime: Runtime;
   readonly vendor?: string | undefined;
   readonly vendorKey: VendorKeys;
@@ -30,14 +30,14 @@ const isDecisive = (error: LicError): boolean =>
   error.code === 'CLOSED' || (error.code === 'REFUSED' && !isOfOtherTriad(error));
 
 /** Takes each request about a stored borrow to the source that has lent it (docs/reference/activation.md, Borrows). */
-export class Lenders {
+export class BorrowIssuers {
   /** The client of each source gets this, since another source may have lent a store's old borrow. */
   readonly returns: BorrowReturns;
-  readonly #parts: LendersParts;
-  /** The errors of searches that have not reached the lender. */
+  readonly #parts: BorrowIssuersParts;
+  /** The errors of searches that have not reached the issuer. */
   readonly #misses = new WeakSet<LicError>();
 
-  constructor(parts: LendersParts) {
+  constructor(parts: BorrowIssuersParts) {
     const { runtime, vendorKey } = parts;
     this.#parts = parts;
     this.returns = new BorrowReturns({ runtime, vendorKey, send: (body, server) => this.#send(body, server) });
@@ -57,7 +57,7 @@ export class Lenders {
   }
 
   /**
-   * Borrows from one client's servers. If the lender of the store's old borrow is unreachable, it resolves to that
+   * Borrows from one client's servers. If the issuer of the store's old borrow is unreachable, it resolves to that
    * error, which is no failure of these servers.
    */
   async borrowAt(client: ProductClient, feature: string, options: BorrowOptions): Promise<NewBorrow | LicError> {
@@ -75,16 +75,16 @@ export class Lenders {
     const failures: Failure[] = [];
     for (const source of this.#inOrder(sources)) {
       try {
-        const isLender = await this.#parts.at(source, ({ borrowing }) => borrowing.sendAbout(body, server));
-        if (isLender) return;
+        const isIssuer = await this.#parts.at(source, ({ borrowing }) => borrowing.sendAbout(body, server));
+        if (isIssuer) return;
       } catch (error) {
         if (!isLicError(error) || isDecisive(error)) throw error;
         failures.push([source, error]);
       }
     }
-    const missed = failures.find((failure) => this.#mayBeLender(failure));
+    const missed = failures.find((failure) => this.#mayBeIssuer(failure));
     const isAnswered = failures.length < sources.length;
-    // A request that got no token may have no lender, and must not block the store forever.
+    // A request that got no token may have no issuer, and must not block the store forever.
     if (isAnswered && (missed === undefined || server === undefined)) return;
     const [, error] = missed ?? failures[0]!;
     this.#misses.add(error);
@@ -102,7 +102,7 @@ export class Lenders {
   }
 
   /** Whether a source that has failed could take the borrow back on another day. */
-  #mayBeLender([{ servers }, error]: Failure): boolean {
+  #mayBeIssuer([{ servers }, error]: Failure): boolean {
     if (servers === undefined || areForeignServers(error, this.#parts.vendor)) return false;
     return !isFinalRefusal(error) && !isOfOtherTriad(error);
   }

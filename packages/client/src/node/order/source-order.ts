@@ -22,7 +22,7 @@ import {
 import { SourceList } from '../sources/source-list.ts';
 import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { type FileRefresh, prepareFileRefresh } from './file-refresh.ts';
-import { Lenders } from './lenders.ts';
+import { BorrowIssuers } from './lenders.ts';
 import {
   combinedError,
   type Failure,
@@ -49,7 +49,7 @@ export class SourceOrder implements AllSources {
   readonly #parts: SourceListParts;
   readonly #list: SourceList;
   readonly #borrowed: BorrowedGrants;
-  readonly #lenders: Lenders;
+  readonly #issuers: BorrowIssuers;
   readonly #watch: SourceWatch;
 
   constructor(parts: SourceListParts, openActivations?: (rescan: () => Promise<unknown>) => Activations) {
@@ -57,12 +57,12 @@ export class SourceOrder implements AllSources {
     this.#parts = parts;
     this.activations = openActivations?.(() => this.#list.scan());
     this.#borrowed = new BorrowedGrants({ runtime, logger, vendorKey, revoked, host: identity.host });
-    this.#lenders = new Lenders({
+    this.#issuers = new BorrowIssuers({
       ...parts,
       sources: () => this.#serverSources(),
       at: (source, call) => this.#searchServers({ call }, async () => [source]),
     });
-    const connect: SourceListParts['connect'] = (setting) => parts.connect(setting, this.#lenders.returns);
+    const connect: SourceListParts['connect'] = (setting) => parts.connect(setting, this.#issuers.returns);
     this.#list = new SourceList({ ...parts, connect }, this.activations);
     this.#watch = new SourceWatch(runtime, (request, failures) => this.#search(request, failures));
   }
@@ -124,7 +124,7 @@ export class SourceOrder implements AllSources {
 
   borrow: AllSources['borrow'] = async (feature, options) => {
     const result = await this.atServers(
-      ({ client, stop }) => withStop(options, stop, (how) => this.#lenders.borrowAt(client, feature, how)),
+      ({ client, stop }) => withStop(options, stop, (how) => this.#issuers.borrowAt(client, feature, how)),
       options?.signal,
     );
     if (isLicError(result)) throw result;
@@ -133,12 +133,12 @@ export class SourceOrder implements AllSources {
 
   returnBorrow: AllSources['returnBorrow'] = async (store, options = {}) => {
     checkAbortOptions('returnBorrow', options);
-    await unlessAborted(this.#lenders.giveBack(store), options.signal);
+    await unlessAborted(this.#issuers.giveBack(store), options.signal);
   };
 
   presentBorrow: AllSources['presentBorrow'] = async (store, options = {}) => {
     checkAbortOptions('presentBorrow', options);
-    await unlessAborted(this.#lenders.present(store), options.signal);
+    await unlessAborted(this.#issuers.present(store), options.signal);
   };
 
   async features(options: AbortOptions = {}): Promise<readonly LicensedFeature[]> {

@@ -39,7 +39,7 @@ export function rejectAdmin(
   const others = [...administrators.values()].filter((one) => one.name !== name);
   const [before, after] = [administrators.get(name), right && { name, ...right }];
   // There must always be an admin who can act, and an admin whose role does not expire.
-  const isActiveAdmin = (one: Administrator | undefined) => one?.role === 'admin' && isInForce(state, one);
+  const isActiveAdmin = (one: Administrator | undefined) => one?.role === 'admin' && isActive(state, one);
   for (const [isCounted, what] of [
     [isActiveAdmin, 'whose right is in force'],
     [isPermanentAdmin, 'whose right has no end'],
@@ -115,12 +115,12 @@ function serverBy({ license }: LedgerState, key: string): Administrator | undefi
 
 /** The administrator or sign-in with this key, unless the role has expired. */
 export function administratorBy(state: LedgerState, key: string): Administrator | undefined {
-  for (const one of state.administrators.values()) if (one.key === key) return isInForce(state, one) ? one : undefined;
+  for (const one of state.administrators.values()) if (one.key === key) return isActive(state, one) ? one : undefined;
   const signIn = state.signIns.get(key);
-  return signIn !== undefined && isInForce(state, signIn) ? signIn : undefined;
+  return signIn !== undefined && isActive(state, signIn) ? signIn : undefined;
 }
 
-function isInForce({ timeMs }: AdminState, { untilMs }: Administrator): boolean {
+function isActive({ timeMs }: AdminState, { untilMs }: Administrator): boolean {
   return untilMs === undefined || timeMs < untilMs;
 }
 

@@ -147,21 +147,24 @@ describe('install with another server', () => {
   const [fourth, fifth] = ['D', 'E'].map((letter) => `ed25519:${letter.repeat(42)}A`) as [string, string];
 
   it.for([
-    { ledgerVersion: 15, heirs: [] },
-    { ledgerVersion: 16, heirs: [fourth] },
-  ])('replaces one server, and from version 16 on passes its drain on: $ledgerVersion', ({ ledgerVersion, heirs }) => {
-    const fixture = new LedgerFixture([{ name: 'compare', count: 1 }], { ledgerVersion });
-    const [first, second, third] = serverKeys;
-    fixture.run({ kind: 'drain', server: third, on: true });
-    expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, fifth])).reply).toMatchObject({
-      code: 'ONE_SERVER_AT_A_TIME',
-    });
-    expect(fixture.ledger.summary().drained).toEqual([third]);
-    expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, second])).reply).toEqual({
-      kind: 'ok',
-    });
-    expect(fixture.ledger.summary().drained).toEqual(heirs);
-  });
+    { ledgerVersion: 15, successors: [] },
+    { ledgerVersion: 16, successors: [fourth] },
+  ])(
+    'replaces one server, and from version 16 on passes its drain on: $ledgerVersion',
+    ({ ledgerVersion, successors }) => {
+      const fixture = new LedgerFixture([{ name: 'compare', count: 1 }], { ledgerVersion });
+      const [first, second, third] = serverKeys;
+      fixture.run({ kind: 'drain', server: third, on: true });
+      expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, fifth])).reply).toMatchObject({
+        code: 'ONE_SERVER_AT_A_TIME',
+      });
+      expect(fixture.ledger.summary().drained).toEqual([third]);
+      expect(install(fixture, [{ name: 'compare', count: 1 }], license([first, fourth, second])).reply).toEqual({
+        kind: 'ok',
+      });
+      expect(fixture.ledger.summary().drained).toEqual(successors);
+    },
+  );
 
   it('drains no server that replaces an undrained one, or is one of several new ones', () => {
     const features = [{ name: 'compare', count: 1 }];

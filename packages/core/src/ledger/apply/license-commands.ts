@@ -104,10 +104,10 @@ export function installable(
   if (read instanceof LicError) return rejected(read.code, read.message);
   const { license, version } = read;
   if (version > state.version) return rejectTerms(state.version);
-  const inForce = state.license!;
-  if (license.vendor !== inForce.vendor)
-    return rejected('OTHER_VENDOR', `The license in force is by ${inForce.vendor}, this one by ${license.vendor}.`);
-  if (texts.anyServers !== true && !mayExchange(state, serverChanges(inForce, license)))
+  const active = state.license!;
+  if (license.vendor !== active.vendor)
+    return rejected('OTHER_VENDOR', `The license in force is by ${active.vendor}, this one by ${license.vendor}.`);
+  if (texts.anyServers !== true && !mayExchange(state, serverChanges(active, license)))
     return rejected(
       'ONE_SERVER_AT_A_TIME',
       'The license changes more than one server key. Exchange one server at a time.',

@@ -7,7 +7,7 @@ import { quickRecordsMax } from './long-commands.ts';
 
 const text = "policy: 1\nfeatures: { cad: { max: [{ user: '*', count: 500 }] } }";
 const policy = { kind: 'policy', text, document: parsePolicy(text) } as const;
-const asker = { user: 'user-a', host: '', project: '', product: '', display: '', address: '' };
+const requester = { user: 'user-a', host: '', project: '', product: '', display: '', address: '' };
 
 function withGrants(count: number) {
   const fixture = new LedgerFixture([{ name: 'cad', count: 5_000, borrow: { longestSeconds: 86_400, countMax: 5 } }]);
@@ -37,7 +37,7 @@ it("counts a policy's seats in the steps of prepare, without a borrow that ends 
   expect(ledger.hash()).toBe(before);
   expect(ledger.apply(fixture.index, bytes)).toEqual(unprepared);
   expect(ledger.hash()).toBe(fixture.ledger.hash());
-  expect(ledger.explainPolicy('cad', asker).limits).toMatchObject([{ has: 100 }]);
+  expect(ledger.explainPolicy('cad', requester).limits).toMatchObject([{ has: 100 }]);
 });
 
 it.each([

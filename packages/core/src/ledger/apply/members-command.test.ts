@@ -114,8 +114,8 @@ it('counts seats and orders the queue as a policy that lists the same members do
         const grants = [...ledger.grants()].filter((_, index) => index === one).map(({ id }) => id);
         fixture.run({ kind: 'revoke', grants, reason: '' });
         fixture.run({ kind: 'settle', grants });
-        const asker = (user: string) => ({ user, host: '', project: '', product: '', display: '', address: '' });
-        const explained = users.map((user) => ledger.explainPolicy('cad', asker(user)));
+        const requester = (user: string) => ({ user, host: '', project: '', product: '', display: '', address: '' });
+        const explained = users.map((user) => ledger.explainPolicy('cad', requester(user)));
         return JSON.stringify([explained, ledger.pools(), [...ledger.queue('cad')]]);
       });
       expect(first).toBe(second);
@@ -135,8 +135,8 @@ it('has the members in the hash and in a snapshot, as they were when it began', 
   expect(fixture.ledger.hash()).not.toBe(hash);
   const copy = await restored(chunks);
   expect([copy.hash(), copy.directoryGroup('Design')?.members.size]).toEqual([hash, many.length + 1]);
-  const asker = { user: many[0]!, host: '', project: '', product: '', display: '', address: '' };
-  expect(copy.explainPolicy('cad', asker).code).toBe('MAX_REACHED');
+  const requester = { user: many[0]!, host: '', project: '', product: '', display: '', address: '' };
+  expect(copy.explainPolicy('cad', requester).code).toBe('MAX_REACHED');
 });
 
 it('needs its ledger version, and takes only bounded commands', () => {

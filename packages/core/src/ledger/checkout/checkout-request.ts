@@ -19,7 +19,7 @@ import { waitForLimit } from './wait-for-limit.ts';
 /** Runs a checkout that is not a repeat: decides it, and then takes the seats, queues it, or stores the denial. */
 export function runCheckout(state: LedgerState, session: Session, request: CheckoutCommand): LedgerReply {
   const { epoch } = session;
-  const command = withFieldsInForce(state, request);
+  const command = withActiveFields(state, request);
   const decision = decideAll(state, session, command);
   switch (decision.kind) {
     case 'take': {
@@ -97,7 +97,7 @@ function denied(state: LedgerState, session: Session, command: CheckoutCommand, 
 /**
  * Drops the fields of a checkout that servers of the active ledger version ignore, so that all servers decide alike.
  */
-export function withFieldsInForce(state: LedgerState, command: CheckoutCommand): CheckoutCommand {
+export function withActiveFields(state: LedgerState, command: CheckoutCommand): CheckoutCommand {
   const isPlain = command.booking === undefined && command.book === undefined;
   if (state.version >= bookingsVersion && (isPlain || command.booking !== undefined)) return command;
   const { booking: _booking, book: _book, ...unbooked } = command;

@@ -5,7 +5,7 @@ import { type CheckoutOptions, LedgerFixture, startMs, type TestFeature } from '
 const instant = (ms: number) => new Date(startMs + ms).toISOString();
 
 function denialOf(fixture: LedgerFixture, feature: string, request: CheckoutOptions = {}): Denial {
-  const reply = fixture.client('asker').checkout(feature, request);
+  const reply = fixture.client('requester').checkout(feature, request);
   if (reply.kind !== 'denied') throw new Error(`expected denied, got ${JSON.stringify(reply)}`);
   return reply.denial;
 }

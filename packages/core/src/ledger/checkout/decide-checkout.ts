@@ -21,7 +21,7 @@ import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
 import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
 import { isNamed } from '../pools/named-users.ts';
-import { fittingSources, sourcesInForce } from '../pools/sources.ts';
+import { activeSources, fittingSources } from '../pools/sources.ts';
 import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
@@ -52,7 +52,7 @@ interface Candidates {
   /** The sources that the client may use, now or in a later period. */
   readonly allowed: readonly Source[];
   /** The allowed sources that are active now. */
-  readonly inForce: readonly Source[];
+  readonly active: readonly Source[];
   /** The active sources in which the claim exceeds no `max` rule. */
   readonly usable: readonly Source[];
   /** The usable sources from which the claim may take free seats without passing a queue. */
@@ -190,17 +190,17 @@ export function narrowByPolicy(
   if (barred !== undefined) return barred;
 
   const allowed = allowedSources(state, fitting, claimant);
-  const inForce = isBooking ? sourcesInForce(allowed).filter(({ pool }) => !isNamed(pool)) : sourcesInForce(allowed);
-  if (isBooking && !inForce.some((source) => seatsAtMost(source) >= countMin))
+  const active = isBooking ? activeSources(allowed).filter(({ pool }) => !isNamed(pool)) : activeSources(allowed);
+  if (isBooking && !active.some((source) => seatsAtMost(source) >= countMin))
     return deny('INVALID_REQUEST', command, `Seats of "${feature.name}" belong to named users, and can't be booked.`);
   // If the client accepts fewer seats, a `max` rule lowers the count.
-  const countMax = Math.min(seatsAllowed(verdict), seatsAllowedInPools(state, inForce, claimant));
+  const countMax = Math.min(seatsAllowed(verdict), seatsAllowedInPools(state, active, claimant));
   const count = Math.max(countMin, Math.min(command.count, countMax));
   const claim = { session, holder, display, shareKey, address, feature: feature.name, count, countMin, isBooking };
-  const exceeded = inForce.map((source) => exceededAt(state, verdict, source, claim));
-  const usable = inForce.filter((_, at) => exceeded[at] === undefined);
+  const exceeded = active.map((source) => exceededAt(state, verdict, source, claim));
+  const usable = active.filter((_, at) => exceeded[at] === undefined);
   if (!usable.some((source) => seatsAtMost(source) >= countMin)) {
-    const beyond = exceeded.find((one, at) => one !== undefined && seatsAtMost(inForce[at]!) >= countMin)!;
+    const beyond = exceeded.find((one, at) => one !== undefined && seatsAtMost(active[at]!) >= countMin)!;
     return denyMax(beyond.counted, command, beyond.name);
   }
   // A pool with a queue serves only that queue, unless the command says `pastQueue` or the client has reserved seats.
@@ -211,7 +211,7 @@ export function narrowByPolicy(
       isOwnReserved(state, { source, count }, claim) ||
       leavesEnough(state, source.pool, claim, claimOn(source, claim).count),
   );
-  return { feature, need, verdict, claim, allowed, inForce, usable, open };
+  return { feature, need, verdict, claim, allowed, active, usable, open };
 }
 
 /**
@@ -236,7 +236,7 @@ function findSeats(state: LedgerState, { claim, usable, open }: Candidates): Dec
 
 /** Stage 4: no seat can be taken now, so the checkout waits in the queue if it may, and is denied otherwise. */
 function queueOrDeny(state: LedgerState, command: CheckoutCommand, candidates: Candidates): Decision {
-  const { feature, need, verdict, claim, allowed, inForce, usable } = candidates;
+  const { feature, need, verdict, claim, allowed, active, usable } = candidates;
   const unnamed = denyUnnamed(state, command, usable, claim);
   if (unnamed !== undefined) return denied(unnamed);
   if ((command.waitMs ?? 0) <= 0) return denied(denyNoSeats(state, command, candidates));
@@ -248,13 +248,13 @@ function queueOrDeny(state: LedgerState, command: CheckoutCommand, candidates: C
   if (queued - feature.queue.admitted < queuePerFeatureMax(state))
     return { kind: 'wait', feature, need, count: claim.count };
   const what = `${queued} checkouts wait for "${command.feature}".`;
-  return denied(deny('QUEUE_FULL', command, what, seatFacts(inForce, queued)));
+  return denied(deny('QUEUE_FULL', command, what, seatFacts(active, queued)));
 }
 
 /** Says why no seat can be taken: the free seats are reserved or awaited by others, or none are free. */
 function denyNoSeats(state: LedgerState, command: CheckoutCommand, candidates: Candidates): Denial {
-  const { feature, claim, inForce, usable, open } = candidates;
-  const facts = seatFacts(inForce, feature.queue.checkouts.length);
+  const { feature, claim, active, usable, open } = candidates;
+  const facts = seatFacts(active, feature.queue.checkouts.length);
   const rule = isOnlyReserved(state, open, claim) ? firstBlockingReservation(state, open, claim) : undefined;
   if (rule !== undefined) {
     const kept = `Line ${rule.line} of the policy (${rule.text}) keeps free seats.`;

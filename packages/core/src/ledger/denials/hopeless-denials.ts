@@ -3,7 +3,7 @@ import type { Denial } from '../contract/denial.ts';
 import { usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { allowedSources } from '../policy/access.ts';
 import { findHopeless, type Request } from '../policy/reach.ts';
-import { fittingSources, sourcesInForce } from '../pools/sources.ts';
+import { activeSources, fittingSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { deny, policyRule, seatFacts } from './deny.ts';
 import { denyMax } from './policy-denials.ts';
@@ -31,7 +31,7 @@ export function denyHopeless(state: LedgerState, requests: readonly Request[]): 
     }
     case 'reserve': {
       const rule = viewRule(cause.rule);
-      const sources = sourcesInForce(allowedSources(state, fittingSources(feature, request), request));
+      const sources = activeSources(allowedSources(state, fittingSources(feature, request), request));
       const facts = { rule: policyRule(rule), ...seatFacts(sources, feature.queue.checkouts.length) };
       // The usual explanation of this code recommends the queue.
       const message = `Line ${rule.line} of the policy (${rule.text}) keeps seats for others. ${shortfall} Ask the administrator.`;

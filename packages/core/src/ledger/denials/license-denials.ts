@@ -3,7 +3,7 @@ import type { Denial } from '../contract/denial.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { Need } from '../pools/claims.ts';
 import { seatsAtMost } from '../pools/free-seats.ts';
-import { fittingSources, sourcesInForce, sufficientSources, versionOf } from '../pools/sources.ts';
+import { activeSources, fittingSources, sufficientSources, versionOf } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Source } from '../state/records.ts';
 import { deny, type SeatRequest } from './deny.ts';
@@ -67,7 +67,7 @@ export function denyTerms(
   }
   const fitting = fittingSources(feature, need);
   if (fitting.length === 0) return denyRelease(request, need, sufficient);
-  const usable = sourcesInForce(fitting);
+  const usable = activeSources(fitting);
   if (usable.length === 0) {
     const parts = fitting.flatMap(({ pool }) => pool.parts);
     const next = Math.min(...parts.map(({ startsAtMs }) => startsAtMs).filter((at) => state.timeMs < at));

@@ -2,10 +2,10 @@ import { viewRule } from '../../policy/document.ts';
 import type { Counted, Verdict } from '../../policy/policy-index.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
-import { allowedSources, askerOf, evaluatePolicy, type Requester } from '../policy/access.ts';
+import { allowedSources, attributesOf, evaluatePolicy, type Requester } from '../policy/access.ts';
 import type { Reached } from '../policy/max-rules.ts';
 import type { Claimant } from '../pools/claims.ts';
-import { sourcesInForce } from '../pools/sources.ts';
+import { activeSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Source } from '../state/records.ts';
 import { deny, policyRule, type SeatRequest } from './deny.ts';
@@ -50,7 +50,7 @@ export function denyExcludedSources(
       : undefined;
     if (barred !== undefined) return barred;
   }
-  return denyCount(request, sourcesInForce(admitted));
+  return denyCount(request, activeSources(admitted));
 }
 
 /** Denies a request that exceeds a `max` rule, or would overtake a checkout that waits for it. */
@@ -77,7 +77,7 @@ export function denyBorrower(
   feature: string,
   requester: Requester,
 ): Denial | undefined {
-  const barring = state.policy?.borrowBarredBy(feature, askerOf(requester));
+  const barring = state.policy?.borrowBarredBy(feature, attributesOf(requester));
   if (barring === undefined) return undefined;
   const rule = viewRule(barring);
   const why =

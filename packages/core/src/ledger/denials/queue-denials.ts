@@ -2,7 +2,7 @@ import { viewRule } from '../../policy/document.ts';
 import type { Denial } from '../contract/denial.ts';
 import { evaluatePolicy, sourcesFor } from '../policy/access.ts';
 import { demandsOf, roomAfter } from '../policy/limit-demands.ts';
-import { fittingSources, sourcesInForce } from '../pools/sources.ts';
+import { activeSources, fittingSources } from '../pools/sources.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
 import { withRule } from './deciding-rule.ts';
@@ -58,5 +58,5 @@ export function denyWaitOver(state: LedgerState, entry: QueuedCheckout, parts: r
 }
 
 function usableFor(state: LedgerState, entry: QueuedCheckout): readonly Source[] {
-  return sourcesInForce(sourcesFor(state, entry));
+  return activeSources(sourcesFor(state, entry));
 }

@@ -1,4 +1,4 @@
-import type { Asker } from '../../policy/document.ts';
+import type { RequesterAttributes } from '../../policy/document.ts';
 import type { Verdict } from '../../policy/policy-index.ts';
 import type { Claimant } from '../pools/claims.ts';
 import { isClosed, isSourceClosed } from '../pools/closed-pools.ts';
@@ -10,7 +10,7 @@ import type { QueuedCheckout, Source } from '../state/records.ts';
 /** The attributes of a client that rules match. */
 export type Requester = Pick<Claimant, 'session' | 'holder' | 'display' | 'address'>;
 
-export function askerOf(requester: Requester): Asker {
+export function attributesOf(requester: Requester): RequesterAttributes {
   const { user, host, project, product, via } = identityOf(requester);
   const { display, address } = requester;
   return { user, host, project, product, display, address, via };
@@ -18,7 +18,7 @@ export function askerOf(requester: Requester): Asker {
 
 /** The policy's verdict on a client; undefined without a policy. */
 export function evaluatePolicy(state: LedgerState, feature: string, requester: Requester): Verdict | undefined {
-  return state.policy?.evaluate(feature, askerOf(requester));
+  return state.policy?.evaluate(feature, attributesOf(requester));
 }
 
 /** Whether the current policy excludes a queued checkout. */

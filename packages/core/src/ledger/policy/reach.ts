@@ -131,6 +131,6 @@ function maxLimits(state: LedgerState, name: string, request: Request, price: nu
 }
 
 function namedSeatsAt(pool: Pool, request: Request, timeMs: number): number {
-  const isInForce = pool.parts.some(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
-  return isInForce && request.isBooking !== true && seatOf(pool, identityOf(request).user) !== undefined ? 1 : 0;
+  const isActive = pool.parts.some(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
+  return isActive && request.isBooking !== true && seatOf(pool, identityOf(request).user) !== undefined ? 1 : 0;
 }

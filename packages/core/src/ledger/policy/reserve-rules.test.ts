@@ -38,8 +38,8 @@ it('lets only the share pass the queue, and explains that share', () => {
   reserve(fixture, twoEach);
   // With the key of a booking, an outsider may wait although all seats are reserved.
   expect(clientOf(fixture, 'west').checkout('cad', { waitMs: 60_000, booking: 'b'.repeat(64) }).kind).toBe('queued');
-  const asker = { user: 'south', host: '', project: '', product: '', display: '', address: '' };
-  expect(fixture.ledger.explainPolicy('cad', asker)).toMatchObject({ reserved: [{ unused: 1 }], keptForOthers: 2 });
+  const requester = { user: 'south', host: '', project: '', product: '', display: '', address: '' };
+  expect(fixture.ledger.explainPolicy('cad', requester)).toMatchObject({ reserved: [{ unused: 1 }], keptForOthers: 2 });
   expect(clientOf(fixture, 'south').checkout('cad', { count: 2 })).toMatchObject(reserved);
   expect(clientOf(fixture, 'south').checkout('cad', { count: 2, countMin: 1 })).toMatchObject({ grant: { count: 1 } });
 });

@@ -1,7 +1,7 @@
 import type { Counted, PolicyIndex } from '../../policy/policy-index.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type Grant, type QueuedCheckout, seatsAsked } from '../state/records.ts';
-import { askerOf, evaluatePolicy, type Requester, sourcesFor } from './access.ts';
+import { attributesOf, evaluatePolicy, type Requester, sourcesFor } from './access.ts';
 
 /** The seats of a grant or a borrow, as rules count them. */
 type Taken = Requester & Pick<Grant, 'pool' | 'count' | 'covered' | 'share'>;
@@ -43,13 +43,13 @@ function limitsOf(state: LedgerState, grant: Taken): readonly Counted[] {
 export function changeTallies(policy: PolicyIndex | undefined, grant: Taken, change: 'add' | 'remove'): void {
   if (policy === undefined) return;
   const { count, covered, share, pool } = grant;
-  const verdict = policy.evaluate(pool.featureName, askerOf(grant));
+  const verdict = policy.evaluate(pool.featureName, attributesOf(grant));
   for (const { counted, subject } of verdict.max) counted.tally[change](subject, count, share?.serial);
   const { reservations } = policy.of(pool.featureName);
   for (const { counted, subject } of verdict.reserve)
     reservations.change(counted, (tally) => tally[change](subject, count, share?.serial));
   if (covered === undefined) return;
-  for (const { counted, subject } of policy.evaluate(covered.feature, askerOf(grant)).max)
+  for (const { counted, subject } of policy.evaluate(covered.feature, attributesOf(grant)).max)
     counted.tally[change](subject, seatsAsked(grant), share?.serial);
 }
 

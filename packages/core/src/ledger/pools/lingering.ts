@@ -28,7 +28,7 @@ export function linger(state: LedgerState, grant: Returned, seats: number, until
     sinceMs: grant.sinceMs,
     untilMs,
     booking: grant.booking,
-    asker: state.version < usableSeatsVersion ? undefined : { user, host, project, product, display, address },
+    requester: state.version < usableSeatsVersion ? undefined : { user, host, project, product, display, address },
   });
   state.add(record);
   linkLinger(state, record);
@@ -73,10 +73,10 @@ export function countLingering(state: LedgerState, record: Linger, seats: number
 }
 
 /** The same for one policy. `max` rules don't count lingering seats. */
-export function useReservations(policy: PolicyIndex | undefined, { pool, asker }: Linger, seats: number): void {
-  if (policy === undefined || asker === undefined) return;
+export function useReservations(policy: PolicyIndex | undefined, { pool, requester }: Linger, seats: number): void {
+  if (policy === undefined || requester === undefined) return;
   const { reservations } = policy.of(pool.featureName);
-  for (const { counted, subject } of policy.evaluate(pool.featureName, asker).reserve)
+  for (const { counted, subject } of policy.evaluate(pool.featureName, requester).reserve)
     reservations.change(counted, (tally) => tally.add(subject, seats, undefined));
 }
 

@@ -37,9 +37,9 @@ function viewNames(state: LedgerState, pool: NamedPool, timeMs: number): PoolVie
 
 function viewOrigin({ covered, isOfTokens, parts }: Pool, timeMs: number): PoolOrigin {
   const counts = new Map<string, number>();
-  const isInForce = (part: PoolPart) => part.startsAtMs <= timeMs && timeMs < part.endsAtMs;
+  const isActive = (part: PoolPart) => part.startsAtMs <= timeMs && timeMs < part.endsAtMs;
   for (const part of parts)
-    if (part.fromPackage !== undefined && isInForce(part))
+    if (part.fromPackage !== undefined && isActive(part))
       counts.set(part.fromPackage, (counts.get(part.fromPackage) ?? 0) + part.count);
   const packages = [...counts].map(([name, count]) => ({
     name,

@@ -29,7 +29,7 @@ export function fittingSources(feature: Feature, { version, releasedAtMs }: Need
 }
 
 /** The sources whose seats can be taken now. */
-export function sourcesInForce(sources: readonly Source[]): readonly Source[] {
+export function activeSources(sources: readonly Source[]): readonly Source[] {
   return allOrSome(sources, ({ pool }) => pool.isUsable);
 }
 

@@ -1,4 +1,4 @@
-import { type Asker, type PolicyRule, type RuleView, viewRule } from '../../policy/document.ts';
+import { type PolicyRule, type RequesterAttributes, type RuleView, viewRule } from '../../policy/document.ts';
 import type { PolicyIndex } from '../../policy/policy-index.ts';
 import { dimensionOf } from '../../policy/rule-subjects.ts';
 import type { DenialCode } from '../contract/denial-codes.ts';
@@ -9,7 +9,7 @@ import { explainPolicy, presentSources } from './policy-explanation.ts';
 // Every real client has a host and an address, but an administrator who asks about a user may know neither.
 
 /** The host and the address of a client; '' if unknown. */
-export type ClientLocation = Pick<Asker, 'host' | 'address'>;
+export type ClientLocation = Pick<RequesterAttributes, 'host' | 'address'>;
 
 /** An unknown part of a client's location, and a rule through which it could change whether a checkout is granted. */
 export interface LocationDependency extends RuleView {
@@ -26,21 +26,22 @@ interface Sighting extends ClientLocation {
 const sightingsPerStep = 128;
 
 /**
- * Where a user holds, borrows or waits for seats, preferably those of `feature`. Locations that contradict the asker's
- * known host or address are skipped. With `via`, it is where that service runs. O(grants + queue entries), in steps.
+ * Where a user holds, borrows or waits for seats, preferably those of `feature`. Locations that contradict the
+ * requester's known host or address are skipped. With `via`, it is where that service runs. O(grants + queue entries),
+ * in steps.
  */
 export function* locateUser(
   state: LedgerState,
   feature: string,
-  asker: ClientLocation & Pick<Asker, 'user' | 'via'>,
+  requester: ClientLocation & Pick<RequesterAttributes, 'user' | 'via'>,
 ): Generator<void, ClientLocation | undefined> {
   const names = state.userGroups?.names;
   const personOf = (user: string): string => names?.canonical(user) ?? userKey(state, user);
   const hostKey = (host: string): string => names?.foldedHost(host) ?? host;
   const matches = ({ user, account, host, address }: Sighting): boolean =>
-    personOf(asker.via === undefined ? user : account) === personOf(asker.via ?? asker.user) &&
-    (asker.host === '' || hostKey(host) === hostKey(asker.host)) &&
-    (asker.address === '' || address === asker.address);
+    personOf(requester.via === undefined ? user : account) === personOf(requester.via ?? requester.user) &&
+    (requester.host === '' || hostKey(host) === hostKey(requester.host)) &&
+    (requester.address === '' || address === requester.address);
   let found: Sighting | undefined;
   let checked = 0;
   for (const sighting of sightings(state)) {
@@ -77,13 +78,13 @@ const liftableCodes: readonly DenialCode[] = [
 ];
 
 /**
- * The unknown parts of the asker's location through which the policy could reverse the outcome of a checkout.
+ * The unknown parts of the requester's location through which the policy could reverse the outcome of a checkout.
  * `code` is the denial without them, or undefined for a grant. O(rules).
  */
 export function locationDependencies(
   state: LedgerState,
   feature: string,
-  asker: Asker,
+  requester: RequesterAttributes,
   code: DenialCode | undefined,
 ): readonly LocationDependency[] {
   const { policy } = state;
@@ -96,12 +97,13 @@ export function locationDependencies(
           ...rulesOf(policy, name, 'exclude'),
           ...rulesOf(policy, name, 'max'),
         ])
-      : liftingRules(policy, { feature, pools, asker, code });
+      : liftingRules(policy, { feature, pools, requester, code });
   // A seat that the host shares already does not count against a limit again.
   const isSharedByHost = sources.some(({ pool }) => pool.sharedBy.includes('host') && pool.holders.size > 0);
-  const sharingLifts = isSharedByHost && code === 'MAX_REACHED' ? explainPolicy(state, feature, asker).rule : undefined;
+  const sharingLifts =
+    isSharedByHost && code === 'MAX_REACHED' ? explainPolicy(state, feature, requester).rule : undefined;
   return (['host', 'address'] as const).flatMap((property) => {
-    if (asker[property] !== '') return [];
+    if (requester[property] !== '') return [];
     const named = rules.find(({ by }) => by !== undefined && dimensionOf[by] === property);
     if (named !== undefined) return { property, ...viewRule(named) };
     return property === 'host' && sharingLifts !== undefined ? { property, ...sharingLifts } : [];
@@ -112,18 +114,18 @@ interface DeniedCheckout {
   readonly feature: string;
   /** The features whose seats could serve it. */
   readonly pools: readonly string[];
-  readonly asker: Asker;
+  readonly requester: RequesterAttributes;
   readonly code: DenialCode;
 }
 
-/** The rules that could lift a denial if they matched the asker. */
-function liftingRules(policy: PolicyIndex, { feature, pools, asker, code }: DeniedCheckout): readonly PolicyRule[] {
+/** The rules that could lift a denial if they matched the requester. */
+function liftingRules(policy: PolicyIndex, { feature, pools, requester, code }: DeniedCheckout): readonly PolicyRule[] {
   const missedList = (name: string): readonly PolicyRule[] => {
-    const { excludedBy, notIncludedBy } = policy.evaluate(name, asker);
+    const { excludedBy, notIncludedBy } = policy.evaluate(name, requester);
     if (excludedBy !== undefined || notIncludedBy === undefined) return [];
     return rulesOf(policy, name, 'include').filter((rule) => rule.feature === notIncludedBy.feature);
   };
-  const { excludedBy, notIncludedBy } = policy.evaluate(feature, asker);
+  const { excludedBy, notIncludedBy } = policy.evaluate(feature, requester);
   if (excludedBy !== undefined || notIncludedBy !== undefined) return missedList(feature);
   const lacksSeats = code === 'RESERVED' || code === 'NO_SEATS';
   const reserving = lacksSeats ? pools.filter((name) => policy.of(name).reservations.kept > 0) : [];

@@ -25,7 +25,7 @@ describe('the forecast of a checkout', () => {
       // A forecast uses the license time of the last command.
       pair.apply({ kind: 'tick', at: pair.atMs });
       for (const [at, ask] of asks.entries()) {
-        const { opening, ...command } = firstCheckout(ask, pair, `asker-${at}`, isHalted && at === 0);
+        const { opening, ...command } = firstCheckout(ask, pair, `requester-${at}`, isHalted && at === 0);
         const before = pair.ledger.hash();
         const { user, host, project, product } = opening!;
         const foreseen = pair.ledger.forecast({ user, host, project, product, ...command });

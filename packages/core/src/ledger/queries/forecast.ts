@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import { decideBorrow } from '../borrows/decide-borrow.ts';
-import { withFieldsInForce } from '../checkout/checkout-request.ts';
+import { withActiveFields } from '../checkout/checkout-request.ts';
 import { decideAll, itemsOf } from '../checkout/multi-feature-checkout.ts';
 import type { CheckoutCommand, CheckoutItem, SessionOpening } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
@@ -43,7 +43,7 @@ export type Forecast =
 /** Decides a checkout by a client that holds nothing yet, as of the last command, and changes nothing. */
 export function forecast(state: LedgerState, supposed: SupposedCheckout): Forecast {
   const { user, host, project, product, holder, isConsumption, borrowedUntilMs, ...request } = supposed;
-  const command = withFieldsInForce(state, {
+  const command = withActiveFields(state, {
     kind: 'checkout',
     at: state.timeMs,
     session: '',

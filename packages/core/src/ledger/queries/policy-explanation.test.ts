@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { Asker, PolicyDocument } from '../../policy/document.ts';
+import type { PolicyDocument, RequesterAttributes } from '../../policy/document.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { DenialCode } from '../contract/denial-codes.ts';
@@ -101,7 +101,7 @@ const histories = fc.array(
   { minLength: 6, maxLength: 20 },
 );
 
-const askerOf = (known: Pick<Asker, 'user'> & Partial<Asker>): Asker => {
+const attributesOf = (known: Pick<RequesterAttributes, 'user'> & Partial<RequesterAttributes>): RequesterAttributes => {
   const { user, host = '', address = '' } = known;
   return { user, host, address, project: '', product: '', display: '' };
 };
@@ -128,7 +128,7 @@ function forAnyState(holds: (fixture: LedgerFixture, request: Request) => void):
 it('predicts the verdict and the rule of the real checkout, and changes nothing', { tags: 'slow' }, () => {
   forAnyState((fixture, request) => {
     const hash = fixture.ledger.hash();
-    const { allowed, code, rule } = fixture.ledger.explainPolicy(request.feature, askerOf(request));
+    const { allowed, code, rule } = fixture.ledger.explainPolicy(request.feature, attributesOf(request));
     expect(fixture.ledger.hash()).toBe(hash);
     const denial = checkOut(fixture, { ...request, waitMs: 0 });
     if (denial?.code === 'UNKNOWN_FEATURE') return;
@@ -144,12 +144,12 @@ it('gives a verdict without a host and an address only if it holds for all of th
     const { ledger } = fixture;
     const { feature, user } = request;
     for (const known of [{}, { host: request.host }, { address: request.address }]) {
-      const asker = askerOf({ user, ...known });
-      const { allowed, code } = ledger.explainPolicy(feature, asker);
-      if (ledger.locationDependencies?.(feature, asker, code).length !== 0) continue;
+      const requester = attributesOf({ user, ...known });
+      const { allowed, code } = ledger.explainPolicy(feature, requester);
+      if (ledger.locationDependencies?.(feature, requester, code).length !== 0) continue;
       for (const host of hosts)
         for (const address of addresses)
-          expect(ledger.explainPolicy(feature, askerOf({ user, host, address, ...known })).allowed).toBe(allowed);
+          expect(ledger.explainPolicy(feature, attributesOf({ user, host, address, ...known })).allowed).toBe(allowed);
     }
     checkOut(fixture, request);
   });
@@ -164,7 +164,7 @@ it('shows the price in the version of a token pool that a checkout takes', () =>
   });
   const fixture = new LedgerFixture([unitsOf('1.0', 2), unitsOf('2.0', 3)]);
   applyRules(fixture, [{ feature: 'units', kind: 'max', by: 'user', name: '*', count: 6 }]);
-  const { pools } = fixture.ledger.explainPolicy('draw', askerOf({ user: 'ann' }));
+  const { pools } = fixture.ledger.explainPolicy('draw', attributesOf({ user: 'ann' }));
   expect(pools).toMatchObject([{ feature: 'units', kind: 'tokens', price: 2 }]);
   fixture.client('ann').take('draw');
   expect(fixture.ledger.pools().map(({ inUse }) => inUse)).toEqual([2, 0]);
@@ -184,7 +184,7 @@ it.each([
     { feature: '*', kind: 'priority', by: 'user', name: 'ann', count: 5 },
     { feature: '*', kind, by: 'user', name },
   ]);
-  const explanation = fixture.ledger.explainPolicy(feature, askerOf({ user: 'ann' }));
+  const explanation = fixture.ledger.explainPolicy(feature, attributesOf({ user: 'ann' }));
   const rule = { line: 2 };
   expect(explanation).toMatchObject({ allowed: false, code, rule, barredBy: rule, priorityRule: { line: 1 } });
   expect(explanation).not.toHaveProperty('pools');
@@ -197,7 +197,7 @@ it('names the limit that is reached, and not an earlier one', () => {
     { feature: 'draw', kind: 'max', by: 'host', name: '*', count: 1 },
   ]);
   fixture.client('bob', { host: 'desk' }).take('draw');
-  expect(fixture.ledger.explainPolicy('draw', askerOf({ user: 'ann', host: 'desk' })).rule?.line).toBe(2);
+  expect(fixture.ledger.explainPolicy('draw', attributesOf({ user: 'ann', host: 'desk' })).rule?.line).toBe(2);
 });
 
 const forDesk = { feature: 'draw', by: 'host', name: 'desk' } as const;
@@ -219,7 +219,7 @@ it.each<[DenialCode | undefined, TestRule, Partial<TestFeature>, readonly string
   const fixture = new LedgerFixture([{ name: 'draw', count: 3, ...terms }]);
   fixture.client('ann', { user: 'ann', host: 'desk' }).take('draw', { display: ':0' });
   applyRules(fixture, [rule]);
-  const dependencies = fixture.ledger.locationDependencies?.('draw', askerOf({ user: 'ann' }), code);
+  const dependencies = fixture.ledger.locationDependencies?.('draw', attributesOf({ user: 'ann' }), code);
   expect(dependencies?.map(({ property }) => property)).toEqual(properties);
 });
 
@@ -229,7 +229,7 @@ it('names the rule through which an unknown host could reverse a grant or a deni
     { feature: 'draw', kind: 'exclude', by: 'host', name: 'desk' },
     { feature: 'mesh', kind: 'include', by: 'host', name: 'desk' },
   ]);
-  const ann = askerOf({ user: 'ann' });
+  const ann = attributesOf({ user: 'ann' });
   const { ledger } = fixture;
   expect(ledger.locationDependencies?.('draw', ann, undefined)).toMatchObject([{ property: 'host', line: 1 }]);
   expect(ledger.locationDependencies?.('mesh', ann, 'NOT_INCLUDED')).toMatchObject([{ property: 'host', line: 2 }]);
@@ -242,8 +242,8 @@ it('locates a user by a seat of the feature, or else by any seat, at the known h
   checkOut(fixture, { feature: 'draw', user: 'ann', ...geo, waitMs: 0 });
   checkOut(fixture, { feature: 'mesh', user: 'ann', ...desk, waitMs: 0 });
   checkOut(fixture, { feature: 'mesh', user: 'bob', ...geo, waitMs: 60_000 });
-  const locate = (feature: string, known: Parameters<typeof askerOf>[0]) =>
-    allSteps(fixture.ledger.locateUser!(feature, askerOf(known)));
+  const locate = (feature: string, known: Parameters<typeof attributesOf>[0]) =>
+    allSteps(fixture.ledger.locateUser!(feature, attributesOf(known)));
   expect(locate('draw', { user: 'ann' })).toEqual(geo);
   expect(locate('view', { user: 'ann' })).toEqual(desk);
   expect(locate('draw', { user: 'ann', host: 'desk' })).toEqual(desk);

@@ -1,4 +1,4 @@
-import { type Asker, type BorrowRule, type RuleView, viewRule } from '../../policy/document.ts';
+import { type BorrowRule, type RequesterAttributes, type RuleView, viewRule } from '../../policy/document.ts';
 import type { PolicyIndex } from '../../policy/policy-index.ts';
 import { narrowByPolicy } from '../checkout/decide-checkout.ts';
 import type { CheckoutCommand } from '../commands/commands.ts';
@@ -8,7 +8,7 @@ import { denyUnlicensedSeats } from '../denials/license-denials.ts';
 import { denyAccess } from '../denials/policy-denials.ts';
 import { reservableSeats } from '../policy/reserve-rules.ts';
 import type { Need } from '../pools/claims.ts';
-import { fittingSources, sourcesInForce } from '../pools/sources.ts';
+import { activeSources, fittingSources } from '../pools/sources.ts';
 import { openedSession } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Source } from '../state/records.ts';
@@ -56,14 +56,14 @@ export interface PolicyExplanation extends MatchingRules {
 const anyNeed: Need = { version: undefined, releasedAtMs: Number.NEGATIVE_INFINITY };
 
 /** Lists the rules that match a client. The verdict is that of the checkout's own policy stage. Changes nothing. */
-export function explainPolicy(state: LedgerState, feature: string, asker: Asker): PolicyExplanation {
+export function explainPolicy(state: LedgerState, feature: string, requester: RequesterAttributes): PolicyExplanation {
   const { policy } = state;
   if (policy === undefined) return { allowed: true, limits: [], reserved: [], keptForOthers: 0, priority: 0 };
-  const own = matchingRules(state, policy, feature, asker);
-  const pools = servingPools(state, policy, feature, asker);
-  const { priority, priorityBy } = policy.evaluate(feature, asker);
+  const own = matchingRules(state, policy, feature, requester);
+  const pools = servingPools(state, policy, feature, requester);
+  const { priority, priorityBy } = policy.evaluate(feature, requester);
   return {
-    ...verdictOf(policyDenial(state, policy, feature, asker), [own, ...pools]),
+    ...verdictOf(policyDenial(state, policy, feature, requester), [own, ...pools]),
     ...own,
     priority,
     ...optional('priorityRule', priorityBy && viewRule(priorityBy)),
@@ -74,17 +74,22 @@ export function explainPolicy(state: LedgerState, feature: string, asker: Asker)
 /** The sources that could serve some version of the feature now, in the order of use. */
 export function presentSources(state: LedgerState, name: string): readonly Source[] {
   const feature = state.features.get(name);
-  return feature === undefined ? [] : sourcesInForce(fittingSources(feature, anyNeed));
+  return feature === undefined ? [] : activeSources(fittingSources(feature, anyNeed));
 }
 
-function policyDenial(state: LedgerState, policy: PolicyIndex, name: string, asker: Asker): Denial | undefined {
-  const { display, address, ...who } = asker;
+function policyDenial(
+  state: LedgerState,
+  policy: PolicyIndex,
+  name: string,
+  requester: RequesterAttributes,
+): Denial | undefined {
+  const { display, address, ...who } = requester;
   const envelope = { at: state.timeMs, session: '', seq: 1, awaited: 1, attempt: 1, epoch: 0 };
   const command: CheckoutCommand = { kind: 'checkout', ...envelope, feature: name, count: 1, display, address };
   const feature = state.features.get(name);
   // A feature that is metered, or has no seats now, never reaches the policy stage. Only its access rules can be judged.
   if (feature === undefined || denyUnlicensedSeats(state, command, feature, anyNeed) !== undefined)
-    return denyAccess(policy.evaluate(name, asker), command);
+    return denyAccess(policy.evaluate(name, requester), command);
   const session = openedSession(state, { secretHash: '', ...who }, { serial: 0, id: '', attempt: 1 });
   const candidates = narrowByPolicy(state, session, command, feature, anyNeed);
   return 'code' in candidates ? candidates : undefined;
@@ -104,23 +109,33 @@ function verdictOf(
   return { allowed: false, code, rule: { line, text } };
 }
 
-function servingPools(state: LedgerState, policy: PolicyIndex, name: string, asker: Asker): readonly ServingPool[] {
+function servingPools(
+  state: LedgerState,
+  policy: PolicyIndex,
+  name: string,
+  requester: RequesterAttributes,
+): readonly ServingPool[] {
   const pools = new Map<string, ServingPool>();
   for (const { pool, covered } of presentSources(state, name)) {
     const { featureName: feature, isOfTokens } = pool;
     if (covered === undefined || pools.has(feature)) continue;
     const kind = isOfTokens ? 'tokens' : 'suite';
-    pools.set(feature, { feature, kind, price: covered.price, ...matchingRules(state, policy, feature, asker) });
+    pools.set(feature, { feature, kind, price: covered.price, ...matchingRules(state, policy, feature, requester) });
   }
   return [...pools.values()];
 }
 
-function matchingRules(state: LedgerState, policy: PolicyIndex, feature: string, asker: Asker): MatchingRules {
-  const verdict = policy.evaluate(feature, asker);
+function matchingRules(
+  state: LedgerState,
+  policy: PolicyIndex,
+  feature: string,
+  requester: RequesterAttributes,
+): MatchingRules {
+  const verdict = policy.evaluate(feature, requester);
   const { reservations } = policy.of(feature);
   const free = reservableSeats(state, feature);
   const barredBy = verdict.excludedBy ?? verdict.notIncludedBy;
-  const borrowBarredBy = policy.borrowBarredBy(feature, asker);
+  const borrowBarredBy = policy.borrowBarredBy(feature, requester);
   return {
     ...optional('barredBy', barredBy && viewRule(barredBy)),
     limits: verdict.max.map(({ counted: { rule, count, tally }, subject }) => ({

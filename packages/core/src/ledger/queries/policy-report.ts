@@ -1,10 +1,16 @@
-import { type Asker, type PolicyDocument, type RuleView, ruleText, viewRule } from '../../policy/document.ts';
+import {
+  type PolicyDocument,
+  type RequesterAttributes,
+  type RuleView,
+  ruleText,
+  viewRule,
+} from '../../policy/document.ts';
 import { membershipsOf } from '../../policy/name-table.ts';
 import { PolicyIndex, ruleSetsOf } from '../../policy/policy-index.ts';
 import { type DirectoryIndex, type DirectoryLookup, UserGroups } from '../../policy/user-groups.ts';
 import { seatsOf } from '../borrows/borrow-records.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import { askerOf } from '../policy/access.ts';
+import { attributesOf } from '../policy/access.ts';
 import { fittingSources } from '../pools/sources.ts';
 import { FrozenView } from '../state/frozen-view.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -92,22 +98,22 @@ class PolicyScan {
 
   check(record: LedgerRecord): void {
     if (record.kind === kinds.queued) {
-      const asker = askerOf(record);
+      const requester = attributesOf(record);
       // A checkout that waits for a limit counts toward no rule.
       const count = record.limitAt === undefined ? record.count : 0;
-      this.#check(record.feature.name, asker, count, undefined);
+      this.#check(record.feature.name, requester, count, undefined);
       for (const source of fittingSources(record.feature, record))
         if (source.covered !== undefined)
-          this.#check(source.pool.featureName, asker, count * source.covered.price, undefined);
+          this.#check(source.pool.featureName, requester, count * source.covered.price, undefined);
     } else if (record.kind === kinds.grant || record.kind === kinds.borrow) {
       const taken = record.kind === kinds.grant ? record : seatsOf(record);
       const { pool, count, covered, share } = taken;
-      const asker = askerOf(taken);
+      const requester = attributesOf(taken);
       if (record.kind === kinds.borrow)
         for (const feature of [pool.featureName, ...(covered ? [covered.feature] : [])])
-          this.#checkBorrower(feature, asker);
-      this.#check(pool.featureName, asker, count, share?.serial);
-      if (covered !== undefined) this.#check(covered.feature, asker, seatsAsked(taken), share?.serial);
+          this.#checkBorrower(feature, requester);
+      this.#check(pool.featureName, requester, count, share?.serial);
+      if (covered !== undefined) this.#check(covered.feature, requester, seatsAsked(taken), share?.serial);
     }
   }
 
@@ -118,10 +124,10 @@ class PolicyScan {
     };
   }
 
-  #checkBorrower(feature: string, asker: Asker): void {
-    const barring = this.#index.borrowBarredBy(feature, asker);
+  #checkBorrower(feature: string, requester: RequesterAttributes): void {
+    const barring = this.#index.borrowBarredBy(feature, requester);
     if (barring === undefined) return;
-    const { user, host } = asker;
+    const { user, host } = requester;
     this.#denied.set(JSON.stringify([user, host, feature]), {
       user,
       host,
@@ -131,10 +137,10 @@ class PolicyScan {
     });
   }
 
-  #check(feature: string, asker: Asker, count: number, share: number | undefined): void {
-    const verdict = this.#index.evaluate(feature, asker);
+  #check(feature: string, requester: RequesterAttributes, count: number, share: number | undefined): void {
+    const verdict = this.#index.evaluate(feature, requester);
     const barring = verdict.excludedBy ?? verdict.notIncludedBy;
-    const { user, host } = asker;
+    const { user, host } = requester;
     if (barring !== undefined) {
       const code = verdict.excludedBy === undefined ? 'NOT_INCLUDED' : 'EXCLUDED';
       this.#denied.set(JSON.stringify([user, host, feature]), { user, host, feature, code, rule: viewRule(barring) });

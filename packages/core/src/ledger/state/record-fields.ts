@@ -237,13 +237,13 @@ export const recordFields = {
     const serial = stream.uint(linger.serial);
     const pool = poolOf(stream, linger.pool);
     const grant = stream.uint(linger.grant);
-    const { key, booking, hasAsker } = lingerKeys(stream, linger);
+    const { key, booking, hasRequester } = lingerKeys(stream, linger);
     const user = stream.name(linger.user);
     const host = stream.name(linger.host);
     const count = stream.uint(linger.count);
     const times = { sinceMs: stream.uint(linger.sinceMs), untilMs: stream.uint(linger.untilMs) };
-    const asker = hasAsker ? { user, host, ...askerFields(stream, linger.asker) } : undefined;
-    return { serial, pool, grant, key, booking, user, host, count, ...times, asker };
+    const requester = hasRequester ? { user, host, ...requesterFields(stream, linger.requester) } : undefined;
+    return { serial, pool, grant, key, booking, user, host, count, ...times, requester };
   },
 
   [kinds.borrow](stream: FieldStream, borrow: Borrow) {
@@ -336,7 +336,7 @@ export const recordFields = {
     id: stream.text(lapsed.id),
     user: stream.name(lapsed.user),
     host: stream.name(lapsed.host),
-    ...askerFields(stream, lapsed),
+    ...requesterFields(stream, lapsed),
     poolName: stream.name(lapsed.poolName),
     featureName: stream.name(lapsed.featureName),
     version: version(stream, lapsed.version),
@@ -381,22 +381,26 @@ function flagsOf(grant: Grant): number {
 
 /**
  * Streams the two keys of lingering seats as one string: the holder's key, which is a JSON array, followed by the key
- * hash of the booking, if any. The string begins with a mark if the asker follows.
+ * hash of the booking, if any. The string begins with a mark if the requester follows.
  */
-function lingerKeys(stream: FieldStream, { key, booking = '', asker }: Linger) {
-  const marked = stream.name((asker === undefined ? '' : moreMark) + key + booking);
-  const hasAsker = marked.startsWith(moreMark);
+function lingerKeys(stream: FieldStream, { key, booking = '', requester }: Linger) {
+  const marked = stream.name((requester === undefined ? '' : moreMark) + key + booking);
+  const hasRequester = marked.startsWith(moreMark);
   const end = marked.lastIndexOf(']') + 1;
-  return { key: marked.slice(hasAsker ? moreMark.length : 0, end), booking: marked.slice(end) || undefined, hasAsker };
+  return {
+    key: marked.slice(hasRequester ? moreMark.length : 0, end),
+    booking: marked.slice(end) || undefined,
+    hasRequester,
+  };
 }
 
 /** Streams what rules match of a client, besides its user and host. */
-function askerFields(stream: FieldStream, asker: Linger['asker']) {
+function requesterFields(stream: FieldStream, requester: Linger['requester']) {
   return {
-    project: stream.name(asker?.project ?? ''),
-    product: stream.name(asker?.product ?? ''),
-    display: stream.name(asker?.display ?? ''),
-    address: stream.name(asker?.address ?? ''),
+    project: stream.name(requester?.project ?? ''),
+    product: stream.name(requester?.product ?? ''),
+    display: stream.name(requester?.display ?? ''),
+    address: stream.name(requester?.address ?? ''),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { IndexedHeap } from '@lic/runtime/internal/collections';
 import type { Version } from '../../license/feature-versions.ts';
 import type { SharingField } from '../../license/sharing.ts';
-import type { Asker } from '../../policy/document.ts';
+import type { RequesterAttributes } from '../../policy/document.ts';
 import type { RecordTable } from '../collections/record-table.ts';
 import type { SortedList } from '../collections/sorted-list.ts';
 import type { EndReason } from '../contract/end-reasons.ts';
@@ -242,7 +242,7 @@ export interface Linger extends RecordBase {
   /** The key hash of the booking to which the seats return. */
   booking: string | undefined;
   /** The client whose reservations the seats use. Undefined if they began to linger before `usableSeatsVersion`. */
-  readonly asker: Asker | undefined;
+  readonly requester: RequesterAttributes | undefined;
   // Derived.
   heapIndex: number;
   readonly inPool: KnownEnd;

@@ -84,11 +84,11 @@ export function recountPools(state: LedgerState): void {
 
 /** Sums the pool's parts at this license time. */
 function countParts(pool: Pool, timeMs: number): void {
-  const inForce = pool.parts.filter(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
-  pool.isUsable = inForce.length > 0;
+  const active = pool.parts.filter(({ startsAtMs, endsAtMs }) => startsAtMs <= timeMs && timeMs < endsAtMs);
+  pool.isUsable = active.length > 0;
   pool.isOver = !pool.isUsable && pool.parts.some(({ endsAtMs }) => endsAtMs <= timeMs);
   // If no part is active, reports show the past or future parts.
-  const shown = pool.isUsable ? inForce : pool.parts;
+  const shown = pool.isUsable ? active : pool.parts;
   const count = shown.reduce((sum, part) => sum + part.count, 0);
   const overdraft = Math.min(
     pool.overdraftMax,

@@ -123,7 +123,7 @@ it('generated input: the policy gives the seats to those whom FlexNet gives them
   ];
   const compared = { yes: 0, no: 0 };
   fc.assert(
-    fc.property(options, order, (lines, askers) => {
+    fc.property(options, order, (lines, requesters) => {
       const lic = converted(lines);
       const flexnet = new FlexnetModel(pools, lines, groups);
       for (const feature of ['f', 'g']) {
@@ -134,7 +134,7 @@ it('generated input: the policy gives the seats to those whom FlexNet gives them
         compared[isNoted ? 'no' : 'yes'] += 1;
         if (isNoted) continue;
         const outcomes = (server: Pick<FlexnetModel, 'checkout' | 'mayBorrow'>) =>
-          askers.map((person) => [
+          requesters.map((person) => [
             feature,
             person.user,
             server.checkout(person, feature),

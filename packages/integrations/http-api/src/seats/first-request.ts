@@ -4,13 +4,13 @@ import { LicError } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol/internal';
 import type { SeatRequest } from '@lic/protocol/internal/api';
 
-type Asker = Pick<SeatRequest<'checkout'>, 'key' | 'user' | 'host' | 'project' | 'product'>;
+type Requester = Pick<SeatRequest<'checkout'>, 'key' | 'user' | 'host' | 'project' | 'product'>;
 
 /**
  * The fields of a request that begins a session. Every copy is attempt 1: the ledger treats it as a duplicate, and
  * leaves the epoch at 1. So no caller has to count anything.
  */
-export function firstRequest<Request extends Asker>(
+export function firstRequest<Request extends Requester>(
   { key: _key, user, host, project, product, ...wanted }: Request,
   { session, secret }: { readonly session: string; readonly secret: string },
 ) {

@@ -56,7 +56,7 @@ describe('a repair', () => {
     ['an unreadable record', failed('FOLDER_RECORD_INVALID'), 'refill'],
     ['a disk that failed while it joined', failed('STORE_FAILED'), 'reopen'],
     ['a failed disk', condition({ trouble: 'EIO' }), 'reopen'],
-    ['a failed disk of a stand-by', condition({ state: 'standby', trouble: 'EIO' }), 'reopen'],
+    ['a failed disk of a standby', condition({ state: 'standby', trouble: 'EIO' }), 'reopen'],
   ])('handles %s', (_what, own, kind) => {
     expect(repairOf(own, 's1').kind).toBe(kind);
   });
@@ -96,7 +96,7 @@ describe('a recovery', () => {
     ['alone by license, damaged', damaged, others(), 'fine'],
     ['two whose states differ', condition({ state: 'fenced', trouble: 'x' }), others('fenced', 'unreachable'), 'fine'],
     ['itself in control', condition({ state: 'in-control' }), others('unreachable', 'standby'), 'RECOVER_NOT_NEEDED'],
-    ['itself a stand-by', condition({ state: 'standby' }), others('in-control', 'unreachable'), 'RECOVER_NOT_NEEDED'],
+    ['itself a standby', condition({ state: 'standby' }), others('in-control', 'unreachable'), 'RECOVER_NOT_NEEDED'],
     ['another that has a sound log', damaged, others('isolated', 'unreachable'), 'RECOVER_NOT_NEEDED'],
     ['an election', condition({ state: 'candidate' }), others('candidate', 'unreachable'), 'RECOVER_NOT_NEEDED'],
     ['one in progress already', condition({ isRecovering: true }), gone, 'RECOVER_NOT_NEEDED'],

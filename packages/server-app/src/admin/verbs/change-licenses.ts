@@ -86,9 +86,9 @@ async function carryOut(
     licenseHash: next.hash,
     ...(superseded.length > 0 && { superseded: superseded.map(({ id }) => id) }),
   };
-  const hashInForce = ledger.summary().licenseHash ?? '';
-  const changeId = [hashInForce, next.hash].map((hash) => hash.slice(0, changeIdHashChars)).join('-');
-  if (hashInForce === next.hash)
+  const activeHash = ledger.summary().licenseHash ?? '';
+  const changeId = [activeHash, next.hash].map((hash) => hash.slice(0, changeIdHashChars)).join('-');
+  if (activeHash === next.hash)
     return { message: answer(message), result: { ...facts, changed: false, ...(request.dryRun && { changeId }) } };
 
   if (request.changeId !== undefined && request.changeId !== changeId)

@@ -1,4 +1,4 @@
-import type { Asker, ClientLocation, Forecast, SupposedCheckout } from '@lic/core';
+import type { ClientLocation, Forecast, RequesterAttributes, SupposedCheckout } from '@lic/core';
 import { denialCodes, holderFieldsVersion, wordedDenial } from '@lic/core/internal/ledger';
 import { LicError } from '@lic/interfaces';
 import { inQuerySlices } from '../../options/query-slices.ts';
@@ -17,20 +17,26 @@ export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _ver
     const message = `"${feature}" is not licensed, so no policy applies to it. \`lic status\` lists the features.`;
     throw new LicError('ADMIN_FAILED', message, { details: { reason: 'UNKNOWN_FEATURE', feature } });
   }
-  const { asker, seen } = await completeAsker(context, feature, given);
-  const { user } = asker;
-  const explanation = ledger.explainPolicy(feature, asker);
-  const found = forecast(context, { ...asker, ...namesOf(asker), feature, count: 1, releasedAt: earliestRelease });
+  const { requester, seen } = await completeRequester(context, feature, given);
+  const { user } = requester;
+  const explanation = ledger.explainPolicy(feature, requester);
+  const found = forecast(context, {
+    ...requester,
+    ...namesOf(requester),
+    feature,
+    count: 1,
+    releasedAt: earliestRelease,
+  });
   // The servers' own denials, such as that for a missing personal key, say nothing about this user.
   const denial = found.granted || denialCodes[found.denial.code].source === 'server' ? undefined : found.denial;
   // The policy's verdict also holds while checkouts are denied for another reason, such as a full pool.
   const code = explanation.code ?? (denial?.code === 'RESERVED' ? denial.code : undefined);
-  const dependsOn = ledger.locationDependencies?.(feature, asker, code) ?? [];
+  const dependsOn = ledger.locationDependencies?.(feature, requester, code) ?? [];
   const groups = ledger.explainGroups(user);
   const [message, ...details] = verdictLines({ user, feature, explanation, denial, dependsOn });
   const lines = [
     ...details,
-    ...seenLines(asker.via ?? user, seen),
+    ...seenLines(requester.via ?? user, seen),
     ...ruleLines(explanation, user),
     ...groupLines(ledger.policy()?.document.rules ?? [], user, feature, groups),
   ];
@@ -45,31 +51,31 @@ export const policyExplain: Verb<'policyExplain'> = async (context, { verb: _ver
 export const explain: Verb<'explain'> = async (context, { verb: _verb, ...request }) => {
   const { consensus, ledger, contextOf, withOpeningTime } = context;
   const { user, host, feature, more = [] } = request;
-  const { asker, seen } = await completeAsker(context, feature, request);
+  const { requester, seen } = await completeRequester(context, feature, request);
   await consensus.readBarrier();
   const items = [request, ...more];
   const { isHalted } = contextOf(items.map((item) => item.feature));
   const why = notInForce(ledger.summary(), { more, isHalted });
   if (why !== undefined) throw new LicError('NOT_READY', why, { retryable: true });
-  const credential = context.userVerbs.credentialOf?.(context, asker.via ?? user);
-  const supposed = { ...request, ...namesOf(asker), address: asker.address, ...(credential && { credential }) };
+  const credential = context.userVerbs.credentialOf?.(context, requester.via ?? user);
+  const supposed = { ...request, ...namesOf(requester), address: requester.address, ...(credential && { credential }) };
   const found = forecast(context, supposed);
 
   // The policy keeps an entry for each feature that it is asked about, so callers must not invent any.
   const asked = items
     .filter((item) => ledger.isLicensed(item.feature))
-    .map(({ feature: name, display = '' }) => ({ name, asker: { ...asker, display } }));
+    .map(({ feature: name, display = '' }) => ({ name, requester: { ...requester, display } }));
   const deciding = found.granted ? asked : asked.filter(({ name }) => name === found.denial.feature);
   const code = found.granted ? undefined : found.denial.code;
-  const dependsOn = deciding.flatMap((one) => ledger.locationDependencies?.(one.name, one.asker, code) ?? []);
+  const dependsOn = deciding.flatMap((one) => ledger.locationDependencies?.(one.name, one.requester, code) ?? []);
   const rules = asked.flatMap((one) => {
-    const lines = ruleLines(ledger.explainPolicy(one.name, one.asker), user);
+    const lines = ruleLines(ledger.explainPolicy(one.name, one.requester), user);
     if (more.length === 0 || lines.length === 0) return lines;
     return [`  "${one.name}":`, ...lines.map((line) => `  ${line}`)];
   });
   // Only rules look at the address, so it is worth a mention only if there are rules for addresses.
   const usesSeen = seen !== undefined && ledger.policy()?.document.rules.some(({ by }) => by === 'address') === true;
-  const lines = [...(usesSeen ? seenLines(asker.via ?? user, seen) : []), ...rules];
+  const lines = [...(usesSeen ? seenLines(requester.via ?? user, seen) : []), ...rules];
   const details = {
     ...(usesSeen && { seen }),
     ...(dependsOn.length > 0 && { dependsOn }),
@@ -88,14 +94,16 @@ export const explain: Verb<'explain'> = async (context, { verb: _verb, ...reques
   };
 };
 
-type GivenAsker = Pick<Asker, 'user'> & { readonly [Property in keyof Asker]?: string | undefined };
+type GivenRequester = Pick<RequesterAttributes, 'user'> & {
+  readonly [Property in keyof RequesterAttributes]?: string | undefined;
+};
 
 /** Fills in a missing host or address from where the user has seats. `seen` has what was filled in. */
-async function completeAsker(
+async function completeRequester(
   context: VerbContext,
   feature: string,
-  { user, host = '', address = '', display = '', project = '', product = '', via }: GivenAsker,
-): Promise<{ readonly asker: Asker; readonly seen: Partial<ClientLocation> | undefined }> {
+  { user, host = '', address = '', display = '', project = '', product = '', via }: GivenRequester,
+): Promise<{ readonly requester: RequesterAttributes; readonly seen: Partial<ClientLocation> | undefined }> {
   const given = { user, host, address, display, project, product, ...(via !== undefined && via !== user && { via }) };
   if (given.via !== undefined) requireHolderFields(context);
   const search = host === '' || address === '' ? context.ledger.locateUser?.(feature, given) : undefined;
@@ -104,7 +112,7 @@ async function completeAsker(
     ...(host === '' && location?.host && { host: location.host }),
     ...(address === '' && location?.address && { address: location.address }),
   };
-  return { asker: { ...given, ...seen }, seen: Object.keys(seen).length === 0 ? undefined : seen };
+  return { requester: { ...given, ...seen }, seen: Object.keys(seen).length === 0 ? undefined : seen };
 }
 
 function requireHolderFields({ ledger }: VerbContext): void {
@@ -117,7 +125,7 @@ function requireHolderFields({ ledger }: VerbContext): void {
 }
 
 /** A service opens its session with its own account, and names the user in the request. */
-function namesOf({ user, via }: Asker): Pick<SupposedCheckout, 'user' | 'holder'> {
+function namesOf({ user, via }: RequesterAttributes): Pick<SupposedCheckout, 'user' | 'holder'> {
   return via === undefined ? { user } : { user: via, holder: { user } };
 }
 

@@ -12,18 +12,18 @@ export const reload: Verb<'reload'> = (context, request) =>
     const { license, ledger, roster, self } = context;
     const { license: incoming = '' } = request;
     const next = await verifiedBy(roster, self, license.verify(incoming));
-    const isInForce = ledger.summary().licenseHash === next.hash;
+    const isActive = ledger.summary().licenseHash === next.hash;
     return {
       next,
       incoming,
-      message: isInForce ? 'This license is already active.' : `${subject(next.licenses)} now active.`,
+      message: isActive ? 'This license is already active.' : `${subject(next.licenses)} now active.`,
     };
   });
 
 export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
   changeLicenses(context, request, async () => {
     const { license, ledger, roster, self } = context;
-    const inForce = filesInForce(context);
+    const inForce = activeFiles(context);
     const given = await verifiedBy(roster, self, readFiles(context, request.license));
     // The ledger also remembers what licenses have superseded that are no longer active themselves.
     const outdated = [...given.keys()]
@@ -52,7 +52,7 @@ export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
 
 export const licenseRemove: Verb<'licenseRemove'> = (context, request) =>
   changeLicenses(context, request, async () => {
-    const inForce = filesInForce(context);
+    const inForce = activeFiles(context);
     const all = [...inForce.keys()];
     const unknown = request.ids.find((id) => !all.some((one) => one.id === id));
     if (unknown !== undefined)
@@ -68,7 +68,7 @@ export const licenseRemove: Verb<'licenseRemove'> = (context, request) =>
     return { next, message: `${subject(all.filter((one) => !kept.includes(one)))} removed.` };
   });
 
-function filesInForce({ ledger, license }: VerbContext): Files {
+function activeFiles({ ledger, license }: VerbContext): Files {
   return new Map(ledger.licenseTexts().map((text) => [license.readLicense(text), text]));
 }
 

@@ -59,13 +59,13 @@ function preview(before: License, after: License, more: Partial<ReloadSides> = {
   return run(previewReload({ ...sides, ...files, ...more })).preview;
 }
 
-const inForce = license([{ count: 10 }]);
+const active = license([{ count: 10 }]);
 
 it('names what is added, replaced and removed', () => {
   const next = license([{ count: 10 }], { id: 'acme-2', supersedes: ['acme-1'] });
   const old = license([{ count: 1 }], { id: 'acme-0' });
-  const filesBefore = [inForce, old];
-  expect(preview(inForce, next, { filesBefore })).toMatchObject({
+  const filesBefore = [active, old];
+  expect(preview(active, next, { filesBefore })).toMatchObject({
     added: ['acme-2'],
     replaced: ['acme-1'],
     removed: ['acme-0'],
@@ -91,7 +91,7 @@ it('groups the features whose expiry moves, although no number of seats changes'
 });
 
 it('lists the holders of a pool that becomes too small, in any spelling of its version', () => {
-  expect(preview(inForce, license([{ version: '12', count: 3 }]))).toMatchObject({
+  expect(preview(active, license([{ version: '12', count: 3 }]))).toMatchObject({
     pools: [{ feature: 'compare', version: '12.0', before: 10, after: 3, inUse: 4, over: 1 }],
     holders: [{ user: 'ann', count: 1 }],
   });
@@ -99,17 +99,17 @@ it('lists the holders of a pool that becomes too small, in any spelling of its v
 
 it('reports that grants end if their pool is removed or expired', () => {
   const ending = [{ before: 10, after: 0, over: 4, ends: true }];
-  expect(preview(inForce, license([{ name: 'merge', count: 1 }])).pools).toMatchObject([
+  expect(preview(active, license([{ name: 'merge', count: 1 }])).pools).toMatchObject([
     ...ending,
     { feature: 'merge', before: 0, after: 1, inUse: 0 },
   ]);
-  expect(preview(inForce, license([{ count: 10, expiresAt: '2026-06-01' }])).pools).toMatchObject(ending);
+  expect(preview(active, license([{ count: 10, expiresAt: '2026-06-01' }])).pools).toMatchObject(ending);
 });
 
 it('counts the grants that end, also those that a suite no longer covers, and none for a smaller count', () => {
   const grants = [grant('ann'), grant('bob'), grant('cy', { state: 'borrowed' })];
-  expect(preview(inForce, license([{ count: 1 }]), { grants }).grantsEnding).toBe(0);
-  expect(preview(inForce, license([{ name: 'merge', count: 1 }]), { grants }).grantsEnding).toBe(2);
+  expect(preview(active, license([{ count: 1 }]), { grants }).grantsEnding).toBe(0);
+  expect(preview(active, license([{ name: 'merge', count: 1 }]), { grants }).grantsEnding).toBe(2);
   const suiteOf = (...names: string[]) =>
     license([{ count: 10, suite: names.map((name) => ({ name, version: '12.0' })) }]);
   const takes = { feature: 'compare', version: '12.0', count: 1 };
@@ -122,7 +122,7 @@ it('counts the grants that end, also those that a suite no longer covers, and no
 });
 
 it('counts seats usable now: none of a future period, and only existing grants in a grace period', () => {
-  const [later] = preview(inForce, license([{ count: 10, startsAt: '2026-07-01' }])).pools;
+  const [later] = preview(active, license([{ count: 10, startsAt: '2026-07-01' }])).pools;
   expect(later).toEqual({ feature: 'compare', version: '12.0', before: 10, after: 0, inUse: 4, over: 4 });
   const more = license([
     { count: 5, startsAt: '2026-07-01' },
@@ -130,9 +130,9 @@ it('counts seats usable now: none of a future period, and only existing grants i
   ]);
   // Uses several files, because one file can't have the same version twice.
   const files = { filesBefore: [], filesAfter: [] };
-  expect(preview(inForce, more, files).pools).toMatchObject([{ before: 10, after: 6, over: 0, inGrace: true }]);
+  expect(preview(active, more, files).pools).toMatchObject([{ before: 10, after: 6, over: 0, inGrace: true }]);
   const withPast = license([{ count: 10 }, { count: 2, expiresAt: '2026-06-01' }]);
-  expect(preview(withPast, inForce, files).pools).toEqual([]);
+  expect(preview(withPast, active, files).pools).toEqual([]);
 });
 
 it('scans the grants in steps, and names a limited number of holders', () => {
@@ -140,7 +140,7 @@ it('scans the grants in steps, and names a limited number of holders', () => {
     grant(`u${at}`, { feature: at < 5_000 ? 'merge' : 'compare' }),
   );
   const after = license([{ count: 3 }]);
-  const sides = { before: inForce, after, timeMs, movesSeats: true, pools: [pool(4)], filesBefore: [], filesAfter: [] };
+  const sides = { before: active, after, timeMs, movesSeats: true, pools: [pool(4)], filesBefore: [], filesAfter: [] };
   const { preview, steps } = run(previewReload({ ...sides, grants }));
   expect(preview.holders).toHaveLength(previewHoldersMax);
   expect(preview.holdersLeftOut).toBe(5_000 - previewHoldersMax);

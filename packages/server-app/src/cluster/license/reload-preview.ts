@@ -196,13 +196,13 @@ interface SeatsNow {
 }
 
 function seatsNow(parts: readonly SuppliedFeature[], timeMs: number): SeatsNow {
-  const inForce = parts.filter((part) => featureStartMs(part) <= timeMs && timeMs < featureGraceEndMs(part));
+  const active = parts.filter((part) => featureStartMs(part) <= timeMs && timeMs < featureGraceEndMs(part));
   return {
-    count: inForce.some(({ count }) => count === 'uncounted')
+    count: active.some(({ count }) => count === 'uncounted')
       ? 'uncounted'
-      : inForce.reduce((sum, { count }) => sum + (count as number), 0),
-    isOver: inForce.length === 0 && (parts.length === 0 || parts.some((part) => featureGraceEndMs(part) <= timeMs)),
-    isInGrace: inForce.length > 0 && inForce.every((part) => featureEndMs(part) <= timeMs),
+      : active.reduce((sum, { count }) => sum + (count as number), 0),
+    isOver: active.length === 0 && (parts.length === 0 || parts.some((part) => featureGraceEndMs(part) <= timeMs)),
+    isInGrace: active.length > 0 && active.every((part) => featureEndMs(part) <= timeMs),
   };
 }
 

@@ -29,7 +29,7 @@ interface SignedSet extends ShownLicense {
 export class SignerGuard {
   readonly undecided: UndecidedGrants;
   readonly #parts: SignerGuardParts;
-  #inForce: SignedSet | undefined;
+  #active: SignedSet | undefined;
   /** Licenses that this server has proposed. Later commands are applied under them. */
   readonly #proposed = new Set<SignedSet>();
   /** When a license with a new signer last came into force, monotonic ms. */
@@ -52,8 +52,8 @@ export class SignerGuard {
 
   /** Called when the ledger has another license. */
   follow(): void {
-    const before = this.#inForce;
-    this.#inForce = undefined;
+    const before = this.#active;
+    this.#active = undefined;
     const { signers } = this.#current;
     if (before !== undefined && !isSubset(signers, before.signers)) this.#newSignerMs = this.#parts.runtime.monotonic();
   }
@@ -79,7 +79,7 @@ export class SignerGuard {
 
   /** Whether a command that grants to this connection may be proposed now. Closes the connection if not. */
   admits(link: ClientLink): boolean {
-    let isAdmitted = this.trustsInForce(link);
+    let isAdmitted = this.trustsActive(link);
     if (this.#proposed.size > 0) isAdmitted &&= [...this.#proposed].every((set) => this.#trusts(link, set));
     if (isAdmitted || !link.isOpen) return isAdmitted;
     this.#parts.logger.debug('a client must verify a different license', { remote: link.remote });
@@ -87,7 +87,7 @@ export class SignerGuard {
     return false;
   }
 
-  trustsInForce(link: ClientLink): boolean {
+  trustsActive(link: ClientLink): boolean {
     return this.#trusts(link, this.#current);
   }
 
@@ -100,13 +100,13 @@ export class SignerGuard {
 
   /** The active license; while the triad forms, the license in the file. */
   get #current(): SignedSet {
-    if (this.#inForce !== undefined) return this.#inForce;
+    if (this.#active !== undefined) return this.#active;
     const { ledger, license } = this.#parts;
     const { licenseHash } = ledger.summary();
     if (licenseHash === null) return signedSet(license.initial.hash, license.initial.licenses);
     const licenses = ledger.licenseTexts().map((text) => license.readLicense(text));
-    this.#inForce = signedSet(licenseHash, licenses);
-    return this.#inForce;
+    this.#active = signedSet(licenseHash, licenses);
+    return this.#active;
   }
 }
 

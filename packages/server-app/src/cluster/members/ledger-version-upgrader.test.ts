@@ -25,17 +25,17 @@ async function proposalsOf(
 ) {
   const world = createVirtualWorld({ seed: 1 });
   const proposed: unknown[] = [];
-  let inForce = 1;
+  let active = 1;
   let asked = 0;
   const facts = usualFacts('standby');
   const upgrader = new LedgerVersionUpgrader({
     runtime: world.runtime('a'),
     logger: keepingLogger(),
-    ledger: { summary: () => ({ licenseHash: 'x', ledgerVersion: inForce }) as LedgerSummary },
+    ledger: { summary: () => ({ licenseHash: 'x', ledgerVersion: active }) as LedgerSummary },
     consensus: { status: () => ({ state: 'in-control', ...more }) as ConsensusStatus },
     propose: async (command) => {
       proposed.push(command);
-      if (command.kind === 'raiseVersion') inForce = command.ledgerVersion;
+      if (command.kind === 'raiseVersion') active = command.ledgerVersion;
       return { reply: { kind: 'ok' }, events: [], lines: [] };
     },
     calls: {

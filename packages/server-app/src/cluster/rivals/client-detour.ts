@@ -136,7 +136,9 @@ export class ClientDetour {
     return true;
   }
 
-  /** A ledger confirms the return of any id. The client then deletes its borrow, which the lender would keep counting. */
+  /**
+   * A ledger confirms the return of any id. The client then deletes its borrow, which the issuer would keep counting.
+   */
   #borrowWaitMs(link: ClientLink, message: BorrowMessage): number {
     const { ledger, rivals } = this.#parts;
     const isUnknown =

@@ -202,10 +202,10 @@ export class RivalWatch {
    */
   async #log(meeting: Meeting): Promise<void> {
     const { runtime, timing, ledger, logger, propose, raiseVersion } = this.#parts;
-    const isInForce = (): boolean => ledger.summary().ledgerVersion >= incidentsVersion;
+    const isActive = (): boolean => ledger.summary().ledgerVersion >= incidentsVersion;
     try {
-      if (!isInForce()) await raiseVersion();
-      if (!isInForce()) return;
+      if (!isActive()) await raiseVersion();
+      if (!isActive()) return;
       const rival = this.#unrecordedRival(meeting);
       if (this.isHalted || rival !== undefined) await propose({ kind: 'yield', on: true, ...(rival && { rival }) });
       await this.#record(meeting);

@@ -23,11 +23,11 @@ const lostText =
 export function composeStateMachine({ behaviour, context, usage, server }: LayerParts): LedgerStateMachine {
   const { ledger, logger, license, roster, signerGuard, status } = context;
   const followLicense = (): void => {
-    const inForce = ledger.license();
+    const active = ledger.license();
     const { licenseHash } = ledger.summary();
-    if (inForce === null || licenseHash === null) return;
+    if (active === null || licenseHash === null) return;
     signerGuard.follow();
-    roster.licensed(license.endpoints(inForce));
+    roster.licensed(license.endpoints(active));
     // The entries of these licenses may have been compacted before a restart.
     for (const hash of ledger.formerLicenseHashes?.() ?? []) license.logged(hash);
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);

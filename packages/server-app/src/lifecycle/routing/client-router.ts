@@ -46,7 +46,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
 }
 
 /** The receiver of a verb's answer: a client, or a caller of the HTTP plug-in. */
-type Asker = Pick<ClientLink, 'remote' | 'address' | 'send'>;
+type RequesterLink = Pick<ClientLink, 'remote' | 'address' | 'send'>;
 type Request = Exclude<ClientMessage, HelloMessage>;
 /** A message that only a leader answers. */
 type SessionRequest = Exclude<Request, { t: 'status' | 'admin' | 'processesEnded' }>;
@@ -139,7 +139,7 @@ export class ClientRouter {
   }
 
   /** Sends the client the reason why this server serves no sessions now. */
-  #refuse(link: Asker, id: number): void {
+  #refuse(link: RequesterLink, id: number): void {
     const { status } = this.#parts;
     const { state, trouble, isStopping } = status.view();
     const control = status.leaderHint();
@@ -179,7 +179,7 @@ export class ClientRouter {
    * `Administrators.check` names it, or undefined for a public query or a sign-in.
    */
   async carryOut(
-    link: Asker,
+    link: RequesterLink,
     { id, request }: Pick<AdminMessage, 'id' | 'request'>,
     by: string | undefined,
   ): Promise<void> {
@@ -215,7 +215,7 @@ export class ClientRouter {
     return { message, result: { ...page } };
   }
 
-  async #run(link: Asker, id: number, verb: string, carryOut: () => Promise<AdminOutcome>): Promise<void> {
+  async #run(link: RequesterLink, id: number, verb: string, carryOut: () => Promise<AdminOutcome>): Promise<void> {
     // An open console sends queries all day, and anybody may ask for a sign-in.
     if (!isQuery({ verb }) && !isSignInRequest({ verb }))
       this.#parts.logger.info('an admin request', { remote: link.remote, verb });

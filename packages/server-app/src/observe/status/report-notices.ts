@@ -6,12 +6,12 @@ import type { AddressFindings } from '../watchers/address-check.ts';
 /** The facts of a server that answers, for a report. */
 export interface KnownServer extends ServerFacts, AddressFindings {}
 
-/** The notices about one server. `inForce`: the hash of the active license; null if that is not known for sure. */
-export function noticesOfServer(server: KnownServer, inForce: string | null): readonly Notice[] {
+/** The notices about one server. `active`: the hash of the active license; null if that is not known for sure. */
+export function noticesOfServer(server: KnownServer, active: string | null): readonly Notice[] {
   const { noticeDetails, licenseHash, closed, refusal } = server;
   // A server that still reads the log compares its file with an earlier license.
   const own = noticeDetails
-    .filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce)
+    .filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === active)
     // A server of 1.1.0 also reports this notice as its own, but the report has one for all servers.
     .filter(({ code }) => code !== 'UPGRADE_HELD');
   const notices: Notice[] = [];

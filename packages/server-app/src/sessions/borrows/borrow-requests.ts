@@ -10,7 +10,7 @@ import { UnknownReturns } from './unknown-returns.ts';
 
 interface BorrowRequestsParts extends Pick<MemberContext, 'runtime' | 'ledger'> {
   readonly borrows: Pick<BorrowService, 'giveBack' | 'present'>;
-  readonly proposer: Pick<RequestProposer, 'isInForce' | 'hintFrom'>;
+  readonly proposer: Pick<RequestProposer, 'isActive' | 'hintFrom'>;
 }
 
 /** Answers the requests about an existing borrow. They need no session, and may be repeated. */
@@ -27,7 +27,7 @@ export class BorrowRequests {
   async answer(link: ClientLink, message: Extract<ClientMessage, { t: 'return' | 'present' }>): Promise<void> {
     const { borrows, proposer } = this.#parts;
     const { id } = message;
-    if (!proposer.isInForce(link, id, { what: 'To borrow', version: termsVersion })) return;
+    if (!proposer.isActive(link, id, { what: 'To borrow', version: termsVersion })) return;
     if (message.t === 'return' && !this.#mayReturn(link, message.borrow)) {
       const what = 'Too many attempts to return unknown borrowed seats were made from your address. Try again later.';
       link.send(errorReply('BUSY', what, { id }));

@@ -64,12 +64,12 @@ export class LeaseExtender extends PeriodicTask {
     const { ledger, runtime } = this.#parts;
     const { settings, ledgerVersion } = ledger.summary();
     if (settings === null || ledgerVersion < leaseExtensionVersion || this.#isExtending) return;
-    const inForceMs = ledger.leaseExtensionMs();
+    const activeMs = ledger.leaseExtensionMs();
     const neededMs = extensionFor(this.#parts.returnMs(), leaseMs ?? settings.leaseMs);
     const holdMs = ledger.longestHoldMs();
-    if (neededMs >= inForceMs) {
+    if (neededMs >= activeMs) {
       this.#lowering = undefined;
-      if (neededMs > inForceMs) void this.#extend(neededMs);
+      if (neededMs > activeMs) void this.#extend(neededMs);
     } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs || holdMs > this.#lowering.holdMs) {
       this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic(), holdMs };
     } else if (this.#holdsSince(this.#lowering) >= 2) {

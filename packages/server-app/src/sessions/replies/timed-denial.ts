@@ -16,7 +16,7 @@ export interface TimedDenialParts extends Pick<MemberContext, 'ledger' | 'clock'
 /** The request that was denied. */
 export interface TimedRequest {
   readonly session: string;
-  readonly asker: Claimed | undefined;
+  readonly requester: Claimed | undefined;
   readonly items: Shortage['items'];
 }
 
@@ -45,11 +45,11 @@ export function openingIn(denial: Denial, leftMs: number, nowMs: number): Denial
 function withEarlierProgram(
   parts: TimedDenialParts,
   denial: Denial,
-  { session, asker }: TimedRequest,
+  { session, requester }: TimedRequest,
   shortage: Shortage,
 ): Denial {
-  if (asker === undefined) return denial;
-  const others = [...parts.ledger.sessionsInTheWay(asker, shortage)].filter((other) => other !== session);
+  if (requester === undefined) return denial;
+  const others = [...parts.ledger.sessionsInTheWay(requester, shortage)].filter((other) => other !== session);
   const leftMs = shortestSilentHoldMs(parts, others, shortage);
   if (leftMs === Number.POSITIVE_INFINITY) return denial;
   const advice = `An earlier program run by this user on this host holds a seat, but has stopped responding. The seat will be free in about ${seconds(leftMs)}, unless that program reconnects.`;

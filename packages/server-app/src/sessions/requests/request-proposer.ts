@@ -60,15 +60,15 @@ export class RequestProposer {
   proposeRequest(link: ClientLink, message: SessionMessage): Promise<LedgerResult | undefined> {
     switch (message.t) {
       case 'checkout':
-        if (message.book && !this.isInForce(link, message.id, { what: 'To book', version: bookingsVersion }))
+        if (message.book && !this.isActive(link, message.id, { what: 'To book', version: bookingsVersion }))
           return refused;
         if (!this.#honorsHolder(link, message)) return refused;
         return this.#proposeCheckout(link, message);
       case 'borrow':
-        if (!this.isInForce(link, message.id, { what: 'To borrow', version: termsVersion })) return refused;
+        if (!this.isActive(link, message.id, { what: 'To borrow', version: termsVersion })) return refused;
         return this.propose(link, message.id, this.#borrowCommand(link, message));
       case 'consume':
-        if (!this.isInForce(link, message.id, { what: 'To consume', version: termsVersion })) return refused;
+        if (!this.isActive(link, message.id, { what: 'To consume', version: termsVersion })) return refused;
         if (!this.#honorsHolder(link, message)) return refused;
         return this.propose(link, message.id, this.#consumeCommand(link, message));
       default:
@@ -102,7 +102,7 @@ export class RequestProposer {
   }
 
   /** Returns whether `version` of the ledger is active. If it is not, this sends the client `NOT_READY`. */
-  isInForce(
+  isActive(
     link: ClientLink,
     id: number,
     { what, version }: { readonly what: string; readonly version: number },
@@ -124,7 +124,7 @@ export class RequestProposer {
   /** Refuses a request that the active ledger version would book under the session's own names. */
   #honorsHolder(link: ClientLink, { id, user, project }: CheckoutMessage | ConsumeMessage): boolean {
     if (user === undefined && project === undefined) return true;
-    return this.isInForce(link, id, { what: 'To name a user or project', version: holderFieldsVersion });
+    return this.isActive(link, id, { what: 'To name a user or project', version: holderFieldsVersion });
   }
 
   #borrowCommand(link: ClientLink, message: BorrowMessage): Unstamped {

@@ -45,8 +45,8 @@ export function forecastDenial(
   message: SeatRequest,
   { address, credential, isPastQueue, askedBefore, hasBorrowTerms }: Supposition,
 ): DenialCode | undefined {
-  const asker = message.opening ?? ledger.session(message.session);
-  if (asker === undefined) return undefined;
+  const requester = message.opening ?? ledger.session(message.session);
+  if (requester === undefined) return undefined;
   const item = itemOf(message);
   const { more, booking } = message.t === 'checkout' ? message : {};
   const ends = message.t === 'borrow' && hasBorrowTerms ? message.ends : undefined;
@@ -62,8 +62,8 @@ export function forecastDenial(
     ...(product !== undefined && { product }),
     ...(credential !== undefined && { credential }),
     holder: namesIn(message),
-    user: asker.user,
-    host: asker.host,
+    user: requester.user,
+    host: requester.host,
     address,
     pastQueue: isPastQueue,
     isConsumption: message.t === 'consume',

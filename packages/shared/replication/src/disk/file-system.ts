@@ -146,7 +146,7 @@ function openFile(descriptor: number, clock?: Pick<Runtime, 'monotonic'>): OpenF
     },
     sizeBytes: async () => (await call<{ size: number }>((done) => fstat(descriptor, done))).size,
     async isAt(path) {
-      const isSame = await isFileAt(descriptor, path).catch((error: unknown) => !isOutOfReach(error));
+      const isSame = await isFileAt(descriptor, path).catch((error: unknown) => !isPathNotFound(error));
       // After a close, another file may have the descriptor.
       return isSame || closing !== undefined;
     },
@@ -174,7 +174,7 @@ async function isFileAt(descriptor: number, path: string): Promise<boolean> {
 }
 
 /** Whether an error shows that this user finds nothing at a path. Windows also denies access to a busy file. */
-export function isOutOfReach(error: unknown): boolean {
+export function isPathNotFound(error: unknown): boolean {
   const code = errorCode(error);
   return code === 'ENOENT' || code === 'ENOTDIR' || (code === 'EACCES' && process.platform !== 'win32');
 }

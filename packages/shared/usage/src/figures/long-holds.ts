@@ -28,7 +28,7 @@ export function longHoldsOf(rows: readonly Row[], whose: Whose, zone: string): U
           blocked: blockedBy(holds),
           lastAt: instant(holds.reduce((ms, { lastMs }) => Math.max(ms, lastMs), 0)),
           rule: isBorrow
-            ? `${lenderOf(row)}: { borrow: { longest: ${roundedDown(borrowLimits.get(lenderOf(row))!)} } }`
+            ? `${poolFeatureOf(row)}: { borrow: { longest: ${roundedDown(borrowLimits.get(poolFeatureOf(row))!)} } }`
             : `${feature}: { idle: 1h }`,
         };
       }),
@@ -65,7 +65,7 @@ function blockedBy(holds: readonly LongHold[]): number {
 }
 
 /** The feature whose `borrow` rule limits the borrows of a row. */
-const lenderOf = ({ id }: Row): string => (id.pool ?? id).feature;
+const poolFeatureOf = ({ id }: Row): string => (id.pool ?? id).feature;
 
 /**
  * For each feature, the longest duration that would have ended all its long borrows before they blocked a request, ms.
@@ -75,7 +75,8 @@ function borrowLimitsOf(rows: readonly Row[]): ReadonlyMap<string, number> {
   const limits = new Map<string, number>();
   for (const row of rows)
     for (const { isBorrow, sinceMs, firstMs } of row.totals.longHolds.values())
-      if (isBorrow) limits.set(lenderOf(row), Math.min(limits.get(lenderOf(row)) ?? Infinity, firstMs - sinceMs));
+      if (isBorrow)
+        limits.set(poolFeatureOf(row), Math.min(limits.get(poolFeatureOf(row)) ?? Infinity, firstMs - sinceMs));
   return limits;
 }
 

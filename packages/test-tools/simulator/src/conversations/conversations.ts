@@ -58,9 +58,9 @@ const conversations = {
       cluster.server(1).kill();
       await cluster.run(10);
       const leader = await cluster.leader();
-      const standBy = cluster.servers.find(({ isUp, name }) => isUp && name !== leader.name);
-      if (standBy === undefined) throw new Error('no server stands by');
-      const asked = await recorder.link(standBy);
+      const standby = cluster.servers.find(({ isUp, name }) => isUp && name !== leader.name);
+      if (standby === undefined) throw new Error('no server stands by');
+      const asked = await recorder.link(standby);
       recorder.note('Its welcome names the server in control.');
       await recorder.close(asked);
       session.link = await recorder.link(leader);
@@ -116,9 +116,9 @@ const conversations = {
       'What goes wrong: a standby is asked for a seat, an older connection sends a message, and a request names an unknown session.',
     async speak(recorder, cluster) {
       const leader = await cluster.leader();
-      const standBy = cluster.servers.find(({ name }) => name !== leader.name);
-      if (standBy === undefined) throw new Error('no server stands by');
-      const misdirected = new ScriptedSession(await recorder.link(standBy));
+      const standby = cluster.servers.find(({ name }) => name !== leader.name);
+      if (standby === undefined) throw new Error('no server stands by');
+      const misdirected = new ScriptedSession(await recorder.link(standby));
       await misdirected.checkout();
       await recorder.close(misdirected.link);
       const session = new ScriptedSession(await recorder.link(leader));

@@ -3,8 +3,8 @@ import { seededRandom } from '@lic/runtime/internal/virtual';
 import type { MemoryNetwork, SeededRandom, VirtualWorld } from '@lic/testkit';
 import { certificateSha256, type Machine } from './machine.ts';
 
-/** `standBy` sends everybody to the first healthy process. `spread` is a mistake: it ignores the customer. */
-type Balancing = 'hash' | 'standBy' | 'spread';
+/** `standby` sends everybody to the first healthy process. `spread` is a mistake: it ignores the customer. */
+type Balancing = 'hash' | 'standby' | 'spread';
 
 export const balancerNames = ['east', 'west'] as const;
 export type BalancerName = (typeof balancerNames)[number];
@@ -68,7 +68,7 @@ export class Balancers {
     const usable = this.#machines.filter(
       (machine) => this.#isUp(machine) && !this.#unreached[balancer].includes(machine),
     );
-    if (this.balancing === 'standBy' || usable.length === 0) return usable[0];
+    if (this.balancing === 'standby' || usable.length === 0) return usable[0];
     if (this.balancing === 'spread') return this.#random.pick(usable);
     // Rendezvous hashing is consistent: the loss of a process moves only its own customers.
     const weightOf = ({ name }: Machine): number => seededRandom(`${name}/${label}`).uint32();

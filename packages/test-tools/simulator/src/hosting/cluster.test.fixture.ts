@@ -21,7 +21,7 @@ export async function onPair(story: (pair: Pair) => Promise<void>, ledgerVersion
   const [first, second] = cluster.machines;
   if (first === undefined || second === undefined) throw new Error('A machine is missing.');
   for (const machine of cluster.machines) machine.ledgerVersionMax = ledgerVersionMax ?? machine.ledgerVersionMax;
-  cluster.balancers.balancing = 'standBy';
+  cluster.balancers.balancing = 'standby';
   const customer = await cluster.office.sell(1);
 
   async function holder(of: Customer): Promise<User> {

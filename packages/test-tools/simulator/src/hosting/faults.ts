@@ -112,9 +112,9 @@ async function killBalancer(scene: Scene): Promise<void> {
   cluster.balancers.separate(balancer, []);
 }
 
-async function killStandBy(scene: Scene): Promise<void> {
+async function killStandby(scene: Scene): Promise<void> {
   const forMs = scene.random.between(1_000, 60_000);
-  scene.cluster.database.killStandBy(forMs);
+  scene.cluster.database.killStandby(forMs);
   await passWithAlarm(scene, forMs, 'storage');
 }
 
@@ -260,7 +260,7 @@ export const faults = {
   cutOff: { promised: 'service', combines: true, strike: cutOff },
   killWithClients: { promised: 'service', combines: false, strike: killWithClients },
   killBalancer: { promised: 'service', combines: true, strike: killBalancer },
-  killStandBy: { promised: 'seats', combines: true, strike: killStandBy },
+  killStandby: { promised: 'seats', combines: true, strike: killStandby },
   killPrimary: { promised: 'seats', combines: true, strike: killPrimary },
   deposePrimary: { promised: 'seats', combines: true, strike: deposePrimary },
   slowDatabase: { promised: 'service', combines: true, strike: slowDatabase },

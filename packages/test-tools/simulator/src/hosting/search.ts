@@ -36,7 +36,7 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
   const random = cluster.world.random.fork('faults');
   const { only } = options;
   const episodes = only === undefined ? episodesOf(seed, random) : [[only]];
-  cluster.balancers.balancing = random.pick(['hash', 'hash', 'standBy']);
+  cluster.balancers.balancing = random.pick(['hash', 'hash', 'standby']);
   if (episodes.flat().includes('upgrade'))
     for (const machine of cluster.machines) machine.ledgerVersionMax = personalKeysVersion - 1;
 

@@ -156,7 +156,7 @@ it('raises a notice for a group that was never read, as after restoring an older
   expect(await notices()).toContain('DIRECTORY_UNREAD');
   directory.isDown = false;
   await ask({ verb: 'directorySync' });
-  await cluster.until('the stand-by has the members', () => inDesign('ann'));
+  await cluster.until('the standby has the members', () => inDesign('ann'));
   expect(await notices()).toEqual([]);
 });
 

@@ -22,11 +22,11 @@ describe('a disk that can not be written for a while', () => {
     const standby = cluster.servers[2] as ClusterServer;
     standby.disk.faults.isReadOnly = true;
     await work(cluster, 3);
-    await cluster.until('the stand-by to say so', () => troubleOf(standby) !== null);
+    await cluster.until('the standby to say so', () => troubleOf(standby) !== null);
     expect(troubleOf(standby)).toContain('EROFS');
     const before = standby.server;
     standby.disk.faults.isReadOnly = false;
-    await cluster.until('the stand-by to be in sync', () => {
+    await cluster.until('the standby to be in sync', () => {
       const all = cluster.servers.map(indexOf);
       return troubleOf(standby) === null && all.every((index) => index === all[0]);
     });
@@ -40,7 +40,7 @@ describe('a disk that can not be written for a while', () => {
     await work(cluster, 3);
     expect(cluster.leaders().map(({ name }) => name)).not.toContain(first.name);
     first.disk.faults.isReadOnly = false;
-    await cluster.until('it to be a stand-by again', () => troubleOf(first) === null && first.state === 'standby');
+    await cluster.until('it to be a standby again', () => troubleOf(first) === null && first.state === 'standby');
   });
 
   it('delays the start of its server', { tags: 'slow' }, async () => {

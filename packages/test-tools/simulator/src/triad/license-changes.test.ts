@@ -188,7 +188,7 @@ describe('a customer who loads a license by a key of their own', async () => {
   // A scripted session verifies nothing after its welcome.
   it.each([
     ['directly', 1],
-    ['through a stand-by', 2],
+    ['through a standby', 2],
   ])(
     'gets no seat for a client that checks no grants and is connected %s, which keeps what it holds',
     { tags: 'slow' },
@@ -208,7 +208,7 @@ describe('a customer who loads a license by a key of their own', async () => {
 
   it.each([
     ['directly', 1],
-    ['through a stand-by', 2],
+    ['through a standby', 2],
   ])(
     'gets no seat for a request that arrives %s while the license is being committed',
     { tags: 'slow' },

@@ -70,7 +70,7 @@ const purposeOf = ({ kind, name }: DiskCall): string =>
 
 describe.each([
   ['the primary', 1, 0],
-  ['a stand-by', 3, 4],
+  ['a standby', 3, 4],
 ])('a temporary error at the first or last call of its kind that %s makes', (_, rank, offset) => {
   it('leaves all servers in sync, with every grant', { timeout: 600_000 }, async () => {
     const calls: DiskCall[] = [];

@@ -189,7 +189,7 @@ describe('the usage record of a triad', () => {
     async (log) => {
       const cluster = await Cluster.start({ log, features: [{ name: 'compare', version: '1.0', count: 10 }] });
       const leader = await cluster.leader();
-      const standBy = cluster.servers.find((server) => server !== leader)!;
+      const standby = cluster.servers.find((server) => server !== leader)!;
       let isBusy = true;
       const load = Array.from({ length: 6 }, async () => {
         const client = cluster.client();
@@ -197,10 +197,10 @@ describe('the usage record of a triad', () => {
       });
       const before = records(leader);
       await cluster.until('load', () => records(leader) > before + 20);
-      const link = await cluster.link(standBy);
+      const link = await cluster.link(standby);
       const ends: number[] = [];
       for (const verb of ['usageSign', 'backup'] as const) {
-        const answer = await link.admin(standBy.adminToken, { verb });
+        const answer = await link.admin(standby.adminToken, { verb });
         const result = answer.t === 'adminAnswer' ? answer.result : {};
         ends.push(verbResults.usageSign.parse(result['head'] ?? result).records);
       }

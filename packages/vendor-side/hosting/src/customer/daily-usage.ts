@@ -108,7 +108,7 @@ export class DailyUsage {
       case 'checkout':
       case 'borrow':
       case 'consume':
-        return this.#slowedAskerOf(message);
+        return this.#slowedRequesterOf(message);
       case 'admin': {
         const isInDebt = this.#actions.repaidAtMs > this.#parts.runtime.monotonic();
         return isInDebt && isAction(message.request) ? 'an administrator' : undefined;
@@ -118,17 +118,17 @@ export class DailyUsage {
     }
   }
 
-  #slowedAskerOf(message: SeatRequest): string | undefined {
+  #slowedRequesterOf(message: SeatRequest): string | undefined {
     const { session, seq } = message;
     const ledger = this.#parts.ledger();
     const identity = ledger.session(session) ?? message.opening;
     // The ledger refuses a request of an unknown session without a record.
     if (identity === undefined) return undefined;
-    const asker = `${identity.user} on ${identity.host}`;
+    const requester = `${identity.user} on ${identity.host}`;
     const more = message.t === 'checkout' ? (message.more?.length ?? 0) : 0;
     const holdsSeats = (ledger.grantCountOf?.(session) ?? 0) > 0;
-    const request = { asker, session, seq, features: 1 + more, holdsSeats };
-    return this.#currentThrottle().admits(request, this.#parts.runtime.monotonic()) ? undefined : asker;
+    const request = { requester, session, seq, features: 1 + more, holdsSeats };
+    return this.#currentThrottle().admits(request, this.#parts.runtime.monotonic()) ? undefined : requester;
   }
 
   #currentThrottle(): UsageThrottle {

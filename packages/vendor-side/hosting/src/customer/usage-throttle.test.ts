@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { type ThrottledRequest, throttleLimits, UsageThrottle } from './usage-throttle.ts';
 
-const request: ThrottledRequest = { asker: 'loop', session: 'one', seq: 1, features: 1, holdsSeats: false };
+const request: ThrottledRequest = { requester: 'loop', session: 'one', seq: 1, features: 1, holdsSeats: false };
 
 it('limits a loop that invents names', () => {
   const throttle = new UsageThrottle(1);
   const { occasional, everybody } = throttleLimits.burstSeconds;
   const names = Array.from({ length: 200 }, (_, number) => `user ${number}`);
-  const admittedAt = (nowMs: number) => names.filter((asker) => throttle.admits({ ...request, asker }, nowMs));
+  const admittedAt = (nowMs: number) => names.filter((requester) => throttle.admits({ ...request, requester }, nowMs));
   expect(admittedAt(0)).toHaveLength(occasional + everybody);
   expect(admittedAt(1_000)).toHaveLength(2);
 });

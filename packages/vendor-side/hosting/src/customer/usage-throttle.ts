@@ -15,7 +15,7 @@ export const throttleLimits = {
 /** A checkout, a borrow or a consumption. */
 export interface ThrottledRequest {
   /** The user and the host. */
-  readonly asker: string;
+  readonly requester: string;
   readonly session: string;
   readonly seq: number;
   /** The number of features, each of which gets its own records. */
@@ -35,7 +35,7 @@ export class UsageThrottle {
   readonly perSecond: number;
   readonly #occasional: TokenBucket;
   readonly #everybody: TokenBucket;
-  readonly #askers = new Map<string, TokenBucket>();
+  readonly #requesters = new Map<string, TokenBucket>();
   readonly #postponed = new Map<string, Postponed>();
 
   constructor(perSecond: number) {
@@ -59,9 +59,9 @@ export class UsageThrottle {
     return holdsSeats && postponed !== undefined && nowMs >= postponed.dueAtMs && seq <= postponed.lastSeq;
   }
 
-  #isOccasional({ asker }: ThrottledRequest, nowMs: number): boolean {
-    const bucket = this.#askers.get(asker) ?? new TokenBucket(throttleLimits.occasional);
-    remember(this.#askers, asker, bucket);
+  #isOccasional({ requester }: ThrottledRequest, nowMs: number): boolean {
+    const bucket = this.#requesters.get(requester) ?? new TokenBucket(throttleLimits.occasional);
+    remember(this.#requesters, requester, bucket);
     return bucket.take(nowMs);
   }
 

@@ -120,8 +120,8 @@ export function summaryOf(sale: SaleState, today: Day): Summary {
     return kept.length === 0 ? none : kept.slice();
   };
   const standing = standingOrders(history.licenses).filter(({ trialDays }) => trialDays === undefined);
-  const isInForce = shown.state !== 'cancelled' && shown.state !== 'revoked';
-  const subscription = isInForce ? subscriptionDays(sale, standing) : undefined;
+  const isActive = shown.state !== 'cancelled' && shown.state !== 'revoked';
+  const subscription = isActive ? subscriptionDays(sale, standing) : undefined;
   const renewalDay = dayOf(until ?? undefined);
   const ends = [dayOf(addOnUntil), ...(renewalDay === subscription?.lastPaidDay ? [] : [renewalDay])];
   const { sales, activations } = countedDaysOf(history);

@@ -3,7 +3,7 @@ import type { LicenseServer } from '@lic/core';
 import type { LicenseEntry } from '../journal/entries.ts';
 
 /** Who asks for the next file. */
-export interface Asker {
+export interface RequestingServer {
   readonly identity: string;
   /** The identity keys of the license that is active at the asking server. */
   readonly inForce: readonly string[];
@@ -37,7 +37,10 @@ export function serverSets(files: readonly LicenseEntry[]): LicenseEntry[] {
 }
 
 /** Chooses a triad's next file. Undefined if it has the last file's servers, or if these are a new triad. Pure. */
-export function nextFile(files: readonly LicenseEntry[], { identity, inForce, joining }: Asker): NextFile | undefined {
+export function nextFile(
+  files: readonly LicenseEntry[],
+  { identity, inForce, joining }: RequestingServer,
+): NextFile | undefined {
   const line = filesOfLastTriad(files);
   const last = line.at(-1);
   if (last === undefined || last.servers.length === 1 || !inForce.includes(identity)) return undefined;
@@ -54,8 +57,8 @@ export function nextFile(files: readonly LicenseEntry[], { identity, inForce, jo
   if (newcomer === undefined) return undefined;
 
   const servers = current.map((one) => (one.rank === newcomer.rank ? newcomer : one));
-  // The asker can claim any former keys, so no key may get seats that were issued after its replacement. Otherwise a
-  // replaced server and a remaining one would be the majority of a second pool, with every renewal.
+  // The requester can claim any former keys, so no key may get seats that were issued after its replacement. Otherwise
+  // a replaced server and a remaining one would be the majority of a second pool, with every renewal.
   const staying = current.filter(({ rank }) => rank !== newcomer.rank);
   const entry = line[Math.min(...staying.map(leftAt))] ?? last;
   return keysOf(entry) === keysOf({ servers }) ? { kind: 'issued', entry } : { kind: 'detour', entry, servers };

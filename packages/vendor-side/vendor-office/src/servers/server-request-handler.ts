@@ -12,7 +12,7 @@ import { readSale } from '../sales/sales.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
-import { type Asker, names, nextFile, serverSets } from './next-file.ts';
+import { names, nextFile, type RequestingServer, serverSets } from './next-file.ts';
 import { addressOf, type Registration, RegistrationFile, rollCall, withRegistration } from './registrations.ts';
 import { departureOf, ReplacedServers } from './replaced-servers.ts';
 import { ServerRequests } from './server-requests.ts';
@@ -170,9 +170,9 @@ export class ServerRequestHandler {
     };
   }
 
-  async #nextText({ history }: SaleState, asker: Asker): Promise<string | undefined> {
-    if (history.revocations.some(({ keys }) => keys.includes(asker.identity))) return undefined;
-    const next = nextFile(history.licenses, asker);
+  async #nextText({ history }: SaleState, requester: RequestingServer): Promise<string | undefined> {
+    if (history.revocations.some(({ keys }) => keys.includes(requester.identity))) return undefined;
+    const next = nextFile(history.licenses, requester);
     if (next === undefined) return undefined;
     if (next.kind === 'issued') return (await readIssued(this.#store, next.entry)).text;
     const signer = this.#signerOf(next.entry);

@@ -88,8 +88,8 @@ export class ServerRequests {
   }
 
   /** The addresses of the other machines that have asked, or are expected to, and are not accepted yet. */
-  async awaited(sale: SaleState, asker: Wish): Promise<string[]> {
-    return awaitedBy(asker, await this.#read(sale), sale, dayOf(this.#office.store.now()));
+  async awaited(sale: SaleState, requester: Wish): Promise<string[]> {
+    return awaitedBy(requester, await this.#read(sale), sale, dayOf(this.#office.store.now()));
   }
 
   /** The requests of one customer or of all, the oldest first. */

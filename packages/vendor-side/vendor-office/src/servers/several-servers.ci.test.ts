@@ -146,11 +146,11 @@ it('gives a replaced key no later seats, whoever asks, and whatever keys it says
   }
   const mixes = [1, 4].flatMap((a) => [2, 5].flatMap((b) => [3, 6].map((c) => [a, b, c])));
   for (const inForce of mixes)
-    for (const asker of inForce)
+    for (const requester of inForce)
       for (const joining of [4, 5, 6].filter((n) => !inForce.includes(n))) {
-        const { next } = await office.pull(asker, inForce, joining);
+        const { next } = await office.pull(requester, inForce, joining);
         const allowed = Math.min(...serversIn(next).map((n) => lastSeats.get(n) ?? 8));
-        expect(seatsIn(licensesIn({ text: next })), `${asker} of ${inForce} for ${joining}`).toBe(allowed);
+        expect(seatsIn(licensesIn({ text: next })), `${requester} of ${inForce} for ${joining}`).toBe(allowed);
       }
 });
 

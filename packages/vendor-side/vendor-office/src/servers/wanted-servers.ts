@@ -111,20 +111,22 @@ export function wantedServers(all: readonly Machine[], sale: Licensed, today: Da
 }
 
 /** The addresses of the other machines that have asked, or are expected to, and that are not accepted yet. */
-export function awaitedBy(asker: Wish, all: readonly Machine[], sale: Licensed, today: Day): string[] {
+export function awaitedBy(requester: Wish, all: readonly Machine[], sale: Licensed, today: Day): string[] {
   const wanted = wantedServers(all, sale, today);
-  const others = wanted?.machines.filter(({ identity }) => identity !== asker.identity) ?? [];
+  const others = wanted?.machines.filter(({ identity }) => identity !== requester.identity) ?? [];
   if (wanted?.needsAll === true) {
     const isPresent = (address: string): boolean =>
       wanted.machines.some((one) => endpointOf(addressOf(one)) === endpointOf(address));
-    const expected = isAccepted(asker, sale) ? [] : asker.servers.filter((address) => !isPresent(address));
+    const expected = isAccepted(requester, sale) ? [] : requester.servers.filter((address) => !isPresent(address));
     return [...others.map(addressOf), ...expected];
   }
   const awaited = [...others.map(addressOf), ...(wanted?.missing ?? [])];
 
   // A machine that is accepted before the others have asked still expects them. It may repeat a shorter list.
-  const wish = isReplacement(asker, sale) ? asker : all.findLast(({ identity }) => identity === asker.identity);
-  const own = sale.head.servers.find(({ key }) => key === asker.identity);
+  const wish = isReplacement(requester, sale)
+    ? requester
+    : all.findLast(({ identity }) => identity === requester.identity);
+  const own = sale.head.servers.find(({ key }) => key === requester.identity);
   if (wish !== undefined && own !== undefined && isNewcomer(own, sale, today))
     for (const server of sale.head.servers) {
       const isSettled = isNewcomer(server, sale, today) || others.some(({ rank }) => rank === server.rank);

@@ -37,7 +37,7 @@ const limits = { sessionsPerAddress: 8 };
 
 let triad: InProcessTriad;
 let control: string;
-let standBy: string;
+let standby: string;
 let paths: Record<string, { post: { responses: { 200: { content: { 'application/json': { schema: object } } } } } }>;
 
 beforeAll(async () => {
@@ -47,13 +47,13 @@ beforeAll(async () => {
     const { addresses = [] } = servers.find(({ rank }) => (rank === inControl) === isInControl) ?? {};
     return addresses.find((address) => address.startsWith('ws'))?.replace(/^wss?/, 'http') ?? '';
   };
-  [control, standBy] = [urlOf(true), urlOf(false)];
+  [control, standby] = [urlOf(true), urlOf(false)];
   ({ paths } = (await askHttp(`${control}/api/v1/openapi.json`)).body);
 });
 afterAll(() => triad[Symbol.asyncDispose]());
 
 /** Also validates each response against the OpenAPI document. */
-async function post(verb: string, body: object, url = standBy, asking: HttpRequest = {}) {
+async function post(verb: string, body: object, url = standby, asking: HttpRequest = {}) {
   const answer = await askHttp(`${url}/api/v1/${verb}`, { body, ...asking });
   const { schema } = paths[`/api/v1/${verb}`]!.post.responses[200].content['application/json'];
   if (answer.status === 200) expect(z.fromJSONSchema({ ...schema }).safeParse(answer.body).error).toBeUndefined();
@@ -74,8 +74,8 @@ async function viewerToken(): Promise<string> {
   const { adminToken } = await LiveSettings.read(await triad.config(server));
   const body = { name: 'vera', role: 'viewer', key: (await adminKeyOf(token)).publicKey };
   expect(await askHttp(`${control}/api/v1/admin/adminAdd`, { token: adminToken, body })).toMatchObject({ status: 200 });
-  await eventually('the viewer at the stand-by', async () =>
-    (await askHttp(`${standBy}/api/v1/me`, { token })).status === 200 ? true : undefined,
+  await eventually('the viewer at the standby', async () =>
+    (await askHttp(`${standby}/api/v1/me`, { token })).status === 200 ? true : undefined,
   );
   return token;
 }
@@ -91,7 +91,7 @@ const until = (feature: string, wanted: { inUse?: number; queued?: number }) =>
 it('grants several features once, however often and wherever it is asked, until the checkin', async () => {
   const request = newRequest('compare', { count: 3, countMin: 1, more: [{ feature: 'merge' }] });
   const { key } = request;
-  const copies = await Promise.all([control, standBy, standBy].map((url) => post('checkout', request, url)));
+  const copies = await Promise.all([control, standby, standby].map((url) => post('checkout', request, url)));
   const { body } = copies[0]!;
   expect(body).toMatchObject({ leaseMs: 60_000, grants: [{ feature: 'compare', count: 2 }, { feature: 'merge' }] });
   copies.push(await post('renew', { key }, control), await post('renew', { key }), await post('checkout', request));
@@ -149,7 +149,7 @@ it('denies with code and rule, by the license and by the policy, and masks other
   };
   await apply('{ policy: 1, features: { compare: { exclude: [{ address: 127.0.0.1 }] } } }');
   onTestFinished(() => apply('{ policy: 1 }'));
-  for (const url of [control, standBy])
+  for (const url of [control, standby])
     expect((await post('checkout', newRequest('compare'), url)).body).toMatchObject({
       code: 'EXCLUDED',
       details: { rule: { source: 'policy' } },
@@ -167,7 +167,7 @@ it('shows the names in a denial only to a caller with a token, also through a st
     await triad.lic('policy', 'apply', policy);
   });
   const token = await viewerToken();
-  for (const url of [control, standBy])
+  for (const url of [control, standby])
     for (const [feature, code, name] of [
       ['merge', 'NO_SEATS', 'bobs-laptop'],
       ['compare', 'RESERVED', 'design'],
@@ -181,7 +181,7 @@ it('shows the names in a denial only to a caller with a token, also through a st
       expect(JSON.stringify(full)).toContain(name);
     }
   for (const path of ['denials', 'grants', 'queue', 'status'])
-    expect(JSON.stringify((await askHttp(`${standBy}/api/v1/${path}`)).body)).not.toMatch(/bob|design|carol/);
+    expect(JSON.stringify((await askHttp(`${standby}/api/v1/${path}`)).body)).not.toMatch(/bob|design|carol/);
 });
 
 it('renews nothing once a part is revoked, and keeps its seat until the checkin', async () => {
@@ -240,7 +240,7 @@ it('borrows once under a key, into a file that products open', async () => {
 
 it('uses units once under a key, and gives them back under it', async () => {
   const request = newRequest('render', { count: 60 });
-  const copies = await Promise.all([control, standBy, standBy].map((url) => post('consume', request, url)));
+  const copies = await Promise.all([control, standby, standby].map((url) => post('consume', request, url)));
   expect(copies.map(({ body }) => body.left)).toEqual([40, 40, 40]);
   expect(await post('consume', newRequest('render', { count: 60 }))).toMatchObject({
     status: 409,
@@ -261,16 +261,16 @@ it("counts each checkout against its address's sessions, and neither a repeat no
 
 it('serves the web pages that `origins` lets connect, and checks a token that is sent', async () => {
   const from = async (origin: string) =>
-    (await post('checkout', newRequest('compare'), standBy, { headers: { origin } })).status;
+    (await post('checkout', newRequest('compare'), standby, { headers: { origin } })).status;
   const headers = { origin: 'https://elsewhere.example.com' };
   for (const verb of ['checkout', 'consume', 'borrow'] as const)
-    expect((await post(verb, newRequest('compare'), standBy, { headers })).body.code).toBe('ORIGIN_REFUSED');
+    expect((await post(verb, newRequest('compare'), standby, { headers })).body.code).toBe('ORIGIN_REFUSED');
   const own = { host: 'localhost:9000', origin: 'http://localhost:9000' };
-  expect((await post('checkout', newRequest('compare'), standBy, { headers: own })).status).toBe(200);
+  expect((await post('checkout', newRequest('compare'), standby, { headers: own })).status).toBe(200);
   for (const name of InProcessTriad.names) await triad.reread(name, { origins: ['https://app.example.com'] });
   expect([await from('https://elsewhere.example.com'), await from('null')]).toEqual([403, 403]);
   expect(await from('https://app.example.com')).toBe(200);
-  expect((await post('checkout', newRequest('merge'), standBy, { token: 'wrong' })).status).toBe(401);
+  expect((await post('checkout', newRequest('merge'), standby, { token: 'wrong' })).status).toBe(401);
 });
 
 it.each([
@@ -289,7 +289,7 @@ it('runs the examples of docs/reference/http.md', async ({ skip }) => {
   skip(spawnSync('which', ['curl', 'openssl']).status !== 0, 'needs curl and openssl');
   const page = readFileSync(new URL('../../../../../../docs/reference/http.md', import.meta.url), 'utf8');
   const block = (kind: string) => new RegExp(`\`\`\`${kind}\n(.*?)\`\`\``, 's').exec(page)?.[1] ?? '';
-  const script = (block('sh seats') + block('sh borrow')).replace('http://127.0.0.1:7412', standBy);
+  const script = (block('sh seats') + block('sh borrow')).replace('http://127.0.0.1:7412', standby);
   const printed = (await outputOf(['bash', '-ec', script], triad.folder.path)).trimEnd().split('\n');
   const withoutNumbers = (line = '') => line.trim().replaceAll(/"g\d+"|\d{13}/g, '');
   expect(withoutNumbers(printed.at(-5))).toBe(withoutNumbers(block('json seats')));

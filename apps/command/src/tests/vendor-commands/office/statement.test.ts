@@ -12,33 +12,33 @@ it('a standby signs a statement, but no server does so for edited files or witho
   const { inControl, licenseTime, servers } = await triad.status();
   const month = licenseTime?.slice(0, 7) ?? '';
   const out = triad.folder.at('statement.json');
-  const standBy = servers.find(({ state }) => state !== 'in-control')?.rank ?? 0;
-  const server = ['--servers', triad.addresses[standBy - 1] ?? '', '--vendor-key', triad.vendorKey];
-  const token = ['--token-file', triad.at(standBy, 'data', 'admin.token')];
-  const askStandBy = () => lic('statement', '--month', month, '-o', out, ...server, ...token);
+  const standby = servers.find(({ state }) => state !== 'in-control')?.rank ?? 0;
+  const server = ['--servers', triad.addresses[standby - 1] ?? '', '--vendor-key', triad.vendorKey];
+  const token = ['--token-file', triad.at(standby, 'data', 'admin.token')];
+  const askStandby = () => lic('statement', '--month', month, '-o', out, ...server, ...token);
 
-  const written = await askStandBy();
+  const written = await askStandby();
   expect(written).toMatchObject({ code: 1, stderr: expect.stringContaining('MONTH_NOT_OVER') });
   expect(written.stdout).toMatch(/^compare +12\.0 +3 +[\d.]+ +1 /m);
   expect(await readFile(out, 'utf8')).not.toMatch(/"ana"|"desk"/);
   expect((await lic('statement', '--month', month, '-o', out, ...server)).stderr).toContain('UNAUTHORIZED');
 
   const file = triad.at(
-    standBy,
+    standby,
     'data',
     'usage',
-    (await readdir(triad.at(standBy, 'data', 'usage'))).findLast((name) => name.endsWith('.jsonl')) ?? '',
+    (await readdir(triad.at(standby, 'data', 'usage'))).findLast((name) => name.endsWith('.jsonl')) ?? '',
   );
   await writeFile(file, (await readFile(file, 'utf8')).replace('"inUse":3', '"inUse":1'));
-  expect((await askStandBy()).stderr).toMatch(/STATEMENT_UNAVAILABLE|RECORDS_DAMAGED/);
+  expect((await askStandby()).stderr).toMatch(/STATEMENT_UNAVAILABLE|RECORDS_DAMAGED/);
   const fromAny = await triad.lic('statement', '--month', month, '-o', out, '--json');
   expect(JSON.parse(fromAny.stdout).statement).toMatchObject({ incomplete: ['MONTH_NOT_OVER'], seats: [{ peak: 3 }] });
 
   await client.close();
   // If the leader stopped first, the standby could take over, and would step down only after an election timeout.
-  for (const rank of triad.ranks) if (rank !== standBy && rank !== inControl) await triad.stop(rank);
+  for (const rank of triad.ranks) if (rank !== standby && rank !== inControl) await triad.stop(rank);
   await triad.stop(inControl!);
-  expect((await askStandBy()).stderr).toContain('NO_QUORUM');
+  expect((await askStandby()).stderr).toContain('NO_QUORUM');
 });
 
 it.each([[[]], [['--month', '2026-13']], [['--month', '../x']]])('lic statement %j needs a month', async (args) => {

@@ -71,11 +71,11 @@ export const pauseEndOf = (attempt: Attempt | undefined): number =>
 /** @param isFar The service answers only after more than 5 s. */
 export function planOf(world: World, process: number, call: Call, isFar = false): Plan {
   const { history, nowMs, file, vendor } = world;
-  const isSpent = nowMs >= file.fileEndsAtMs;
-  const isDenied = isSpent && (call === 'cad' ? !history.hasOtherLicense : call === 'cam' && file.hasAddOn);
+  const isExpired = nowMs >= file.fileEndsAtMs;
+  const isDenied = isExpired && (call === 'cad' ? !history.hasOtherLicense : call === 'cam' && file.hasAddOn);
   const isExplicit = call === 'refresh' || call === 'activate';
   const isDue = whetherAsks(world);
-  const couldBeBought = call === 'cam' && !file.hasAddOn && !isSpent;
+  const couldBeBought = call === 'cam' && !file.hasAddOn && !isExpired;
   const isProbe = couldBeBought && isDue !== true && nowMs >= pauseEndOf(world.attempt);
   const asks = isDenied || isExplicit || isProbe || isDue;
   const waitsForAll = isDenied || isExplicit;

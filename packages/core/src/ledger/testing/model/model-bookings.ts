@@ -1,7 +1,7 @@
 import { ModelNames } from './model-names.ts';
 import type { Ask } from './model-policy.ts';
 import type { Held } from './model-records.ts';
-import { inForce, isMetered, isNamed, type ModelSource } from './model-terms.ts';
+import { activeParts, isMetered, isNamed, type ModelSource } from './model-terms.ts';
 
 /** The model's bookings: grants whose `count` falls when checkouts draw seats, and rises when they return them. */
 export class ModelBookings extends ModelNames {
@@ -36,7 +36,7 @@ export class ModelBookings extends ModelNames {
   /** The equal booking that the same identity holds in another session. */
   protected replaced(ask: Ask) {
     const identity = ({ session, named }: Pick<Ask, 'session' | 'named'>) =>
-      JSON.stringify(this.askerOf({ session, named }));
+      JSON.stringify(this.attributesOf({ session, named }));
     const replaces = this.#under(ask.booking).find(
       ({ session, named, as, pool, booked, price }) =>
         session !== ask.session &&
@@ -74,7 +74,7 @@ export class ModelBookings extends ModelNames {
   /** Undefined if the pool is not active. */
   #room(key: string): number | undefined {
     const pool = this.pool(key);
-    const parts = pool === undefined ? [] : inForce(pool, this.timeMs);
+    const parts = pool === undefined ? [] : activeParts(pool, this.timeMs);
     if (pool === undefined || parts.length === 0) return undefined;
     return (isMetered(pool) ? 0 : this.capacity(pool, parts)) - this.inUse(key);
   }

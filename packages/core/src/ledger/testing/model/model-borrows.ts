@@ -1,5 +1,5 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
-import type { Asker } from '../../../policy/document.ts';
+import type { RequesterAttributes } from '../../../policy/document.ts';
 import type { AcceptBorrowCommand, BorrowCommand } from '../../commands/commands.ts';
 import { namedBorrowsVersion, ownSeatBorrowsVersion } from '../../contract/ledger-versions.ts';
 import { ModelCheckouts } from './model-checkouts.ts';
@@ -10,10 +10,10 @@ import type { Borrowed, Client, Share } from './model-records.ts';
 import { keyOf, type ModelDenial, type ModelReply, refused, rejected } from './model-replies.ts';
 import { versionOf } from './model-sources.ts';
 import {
+  activeParts,
   countOf,
   countsFor,
   endMs,
-  inForce,
   isNamed,
   type ModelPool,
   type ModelSource,
@@ -49,7 +49,7 @@ export class ModelBorrows extends ModelCheckouts {
       };
       const unfit = this.unfit(ask) ?? this.closed(ask);
       if (unfit !== null) return denied(unfit);
-      const pool = this.#lender(ask, command.untilMs - this.timeMs);
+      const pool = this.#sourceToBorrow(ask, command.untilMs - this.timeMs);
       if ('code' in pool) return denied(pool);
       const closed = this.closed(ask, pool.name);
       if (closed !== null) return denied(closed);
@@ -57,7 +57,7 @@ export class ModelBorrows extends ModelCheckouts {
         command.untilMs,
         ...pool.parts.map(endMs).filter((ms) => this.#lacksRoom(pool, count, ms)),
       );
-      this.#lend(pool, count, { id, asker: this.askerOf(ask), user, host, sinceMs: this.timeMs, untilMs });
+      this.#lend(pool, count, { id, requester: this.attributesOf(ask), user, host, sinceMs: this.timeMs, untilMs });
     }
     client.past.set(seq, { type: 'borrowed', id });
     return this.#borrowNow(client, id);
@@ -65,11 +65,11 @@ export class ModelBorrows extends ModelCheckouts {
 
   /** Whether the count drops at this time to less than the borrowed seats and `count` more. */
   #lacksRoom(pool: ModelSource, count: number, atMs: number): boolean {
-    const left = countOf(inForce(pool, atMs));
+    const left = countOf(activeParts(pool, atMs));
     const lent = sum(
       this.borrowed.filter((one) => one.pool === pool.key && one.untilMs > atMs).map((one) => one.count),
     );
-    return atMs > this.timeMs && left < countOf(inForce(pool, this.timeMs)) && lent + count * pool.price > left;
+    return atMs > this.timeMs && left < countOf(activeParts(pool, this.timeMs)) && lent + count * pool.price > left;
   }
 
   protected giveBack(borrow: string): ModelReply {
@@ -126,11 +126,11 @@ export class ModelBorrows extends ModelCheckouts {
         untilMs + this.borrowMarginMs > this.timeMs && keptUntilRanMs > this.calendar.state.steps.ranMs,
     );
     this.lapsed = this.lapsed.filter((one) => !running.includes(one));
-    for (const { id, asker, user, host, sinceMs, untilMs, ...seats } of running) {
+    for (const { id, requester, user, host, sinceMs, untilMs, ...seats } of running) {
       const [feature = '', version = ''] = (seats.origin?.granted ?? seats.as ?? seats.pool).split(' ');
       const token = { feature, version, count: Math.floor(seats.count / seats.price), pool: seats.pool.split(' ')[0] };
       if (!this.borrowed.some((one) => one.id === id))
-        this.#lendByToken(token, { id, asker, user, host, sinceMs, untilMs });
+        this.#lendByToken(token, { id, requester, user, host, sinceMs, untilMs });
     }
   }
 
@@ -142,9 +142,9 @@ export class ModelBorrows extends ModelCheckouts {
     if (this.past.has(id)) return rejected('BORROW_RETURNED');
     if (borrow.untilMs + this.borrowMarginMs <= this.finalTimeMs) return { kind: 'ok' };
     if (this.recoveredAtMs === null) return rejected('BORROW_NOT_LOST');
-    const asker = { user, host, project: '', product: '', display: '', address: '' };
+    const requester = { user, host, project: '', product: '', display: '', address: '' };
     const { untilMs } = borrow;
-    const isLent = this.#lendByToken({ feature, version, count }, { id, asker, user, host, sinceMs, untilMs });
+    const isLent = this.#lendByToken({ feature, version, count }, { id, requester, user, host, sinceMs, untilMs });
     return isLent ? { kind: 'ok' } : rejected('UNKNOWN_FEATURE');
   }
 
@@ -156,12 +156,12 @@ export class ModelBorrows extends ModelCheckouts {
       count,
       pool: name,
     }: { feature: string; version: string; count: number; pool?: string | undefined },
-    borrow: Pick<Borrowed, 'id' | 'asker' | 'user' | 'host' | 'sinceMs' | 'untilMs'>,
+    borrow: Pick<Borrowed, 'id' | 'requester' | 'user' | 'host' | 'sinceMs' | 'untilMs'>,
   ): boolean {
     const all = this.sources(feature).filter((one) => compareVersions(versionOf(one), version) >= 0);
     const serving = all.some((one) => one.name === name) ? all.filter((one) => one.name === name) : all;
     const exact = serving.find((one) => compareVersions(versionOf(one), version) === 0);
-    const pool = exact ?? serving.find((one) => inForce(one, this.timeMs).length > 0);
+    const pool = exact ?? serving.find((one) => activeParts(one, this.timeMs).length > 0);
     if (pool === undefined) return false;
     const untilMs = Math.min(borrow.untilMs, Math.max(...pool.parts.map(endMs)));
     const granted = `${feature} ${version}`;
@@ -178,7 +178,7 @@ export class ModelBorrows extends ModelCheckouts {
   ): void {
     this.assignSeatOnFirstUse(pool, borrow.user);
     const first = keyOf(borrow.id, 0);
-    const own = this.#own(pool, borrow.asker, count);
+    const own = this.#own(pool, borrow.requester, count);
     const share = isNamed(pool)
       ? this.shareFor(pool, { terms: sharingOf(['user'], [this.seatUser(borrow.user)]), isShared: true }, first)
       : (own.share ?? (own.holder && this.newShare(own.holder, first)));
@@ -198,10 +198,10 @@ export class ModelBorrows extends ModelCheckouts {
   }
 
   /** The floating seats that a borrow shares or reuses, and how many more it needs. */
-  #own(pool: ModelSource, asker: Asker, count: number) {
+  #own(pool: ModelSource, requester: RequesterAttributes, count: number) {
     const seats = count * pool.price;
     const sharedBy = sharedByOf(pool);
-    const fields = { ...asker, user: this.seatUser(asker.user), key: '' };
+    const fields = { ...requester, user: this.seatUser(requester.user), key: '' };
     const values = sharedBy.map((field) => fields[field]);
     const isShared = sharedBy.includes('user') && sharedBy.includes('host') && !values.includes('');
     const holder =
@@ -220,7 +220,7 @@ export class ModelBorrows extends ModelCheckouts {
     const grants = this.held.filter((one) => one.share === share);
     if (this.borrowed.some((one) => one.share === share) || grants.some(({ ending }) => ending !== null)) return false;
     if (this.#free(pool) >= 0) return true;
-    const parts = inForce(pool, this.timeMs);
+    const parts = activeParts(pool, this.timeMs);
     if (this.inUse(pool.key) > this.capacity(pool, parts) || this.lentOf(pool.key) + seats > countOf(parts))
       return false;
     return grants.some(({ key, isOverdraft, count }) => key === share.first && !isOverdraft && seats <= count);
@@ -234,9 +234,10 @@ export class ModelBorrows extends ModelCheckouts {
     const count = Math.min(owed.count, before - this.inUse(key));
     const pool = this.pool(key);
     const { untilMs } = owed;
-    if (count === 0 || untilMs <= this.timeMs || pool === undefined || inForce(pool, this.timeMs).length === 0) return;
+    if (count === 0 || untilMs <= this.timeMs || pool === undefined || activeParts(pool, this.timeMs).length === 0)
+      return;
     const seats = { pool: key, count, sinceMs, ...this.calendar.deadline(untilMs), booking: undefined };
-    this.lingering.push({ key: keyOf(id, 0), holder: share!.terms, user, host, client: borrow.asker, ...seats });
+    this.lingering.push({ key: keyOf(id, 0), holder: share!.terms, user, host, client: borrow.requester, ...seats });
   }
 
   protected override became(client: Client, seq: number): ModelReply {
@@ -245,14 +246,14 @@ export class ModelBorrows extends ModelCheckouts {
   }
 
   /** The source that can lend the requested seats for `durationMs`, or the denial. */
-  #lender(ask: Ask & Pick<BorrowCommand, 'pastQueue'>, durationMs: number): ModelSource | ModelDenial {
+  #sourceToBorrow(ask: Ask & Pick<BorrowCommand, 'pastQueue'>, durationMs: number): ModelSource | ModelDenial {
     const terms = ({ parts }: ModelPool) => parts[0]!.borrow;
-    const isLent = (pool: ModelPool) => terms(pool) !== undefined && inForce(pool, this.timeMs).length > 0;
+    const isLent = (pool: ModelPool) => terms(pool) !== undefined && activeParts(pool, this.timeMs).length > 0;
     const all = this.fitting(ask).filter(isLent);
     if (all.length === 0) return denial('BORROW_NOT_LICENSED', ask);
     const countsOnce = all.length === 1 || this.ledgerVersion >= namedBorrowsVersion;
     const named = (pool: ModelPool) => (countsOnce && isNamed(pool) ? this.useOf(pool, this.userOf(ask)) : undefined);
-    const ownIn = (pool: ModelSource) => this.#own(pool, this.askerOf(ask), ask.count);
+    const ownIn = (pool: ModelSource) => this.#own(pool, this.attributesOf(ask), ask.count);
     const useIn = (pool: ModelSource) => named(pool) ?? ownIn(pool).share;
     const overMax = all.map((pool) => this.#denyOverMax(ask, useIn(pool)));
     const barred = this.barred(ask) ?? this.narrowed(ask, all) ?? (overMax.includes(null) ? null : overMax[0]!);
@@ -315,15 +316,15 @@ export class ModelBorrows extends ModelCheckouts {
     const lent = sum(pools.map(({ key }) => this.lentOf(key)));
     const floating = pools.filter((pool) => !isNamed(pool));
     const free = sum(
-      floating.map((pool) => (inForce(pool, this.timeMs).length > 0 ? Math.max(0, this.#free(pool)) : 0)),
+      floating.map((pool) => (activeParts(pool, this.timeMs).length > 0 ? Math.max(0, this.#free(pool)) : 0)),
     );
-    const isKept = !isNamed(source) && free - this.#own(source, this.askerOf(ask), ask.count).needed < keep;
+    const isKept = !isNamed(source) && free - this.#own(source, this.attributesOf(ask), ask.count).needed < keep;
     return lent + count > countMax || isKept ? denial('BORROW_LIMIT', ask, why) : null;
   }
 
   /** An overdraft is not lent. */
   #free(pool: ModelPool): number {
-    return countOf(inForce(pool, this.timeMs)) - this.inUse(pool.key);
+    return countOf(activeParts(pool, this.timeMs)) - this.inUse(pool.key);
   }
 
   #borrowNow({ epoch }: Client, id: string): ModelReply {

@@ -122,13 +122,13 @@ export class ModelCheckouts extends ModelGrants {
     const barred = this.barred(ask) ?? this.narrowed(ask);
     if (barred !== null) return barred;
     const isLarge = (pool: ModelSource) => this.seatsAtMost(pool) >= (ask.countMin ?? ask.count);
-    const inForce = this.#inForce(ask);
-    if (ask.book === true && !inForce.some(isLarge)) return denial('INVALID_REQUEST', ask);
+    const activeParts = this.#activeParts(ask);
+    if (ask.book === true && !activeParts.some(isLarge)) return denial('INVALID_REQUEST', ask);
     const wanted = this.#asFarAsLet(ask);
-    const exceeded = inForce.map((pool) => this.exceeded(pool, wanted));
-    const usable = inForce.filter((_, at) => exceeded[at] === undefined);
+    const exceeded = activeParts.map((pool) => this.exceeded(pool, wanted));
+    const usable = activeParts.filter((_, at) => exceeded[at] === undefined);
     if (!usable.some(isLarge)) {
-      const line = exceeded.find((one, at) => one !== undefined && isLarge(inForce[at]!));
+      const line = exceeded.find((one, at) => one !== undefined && isLarge(activeParts[at]!));
       return denial('MAX_REACHED', ask, { rule: `policy line ${line}` });
     }
     const drawn = ask.book === true ? undefined : this.allowedDraw(wanted);
@@ -165,7 +165,7 @@ export class ModelCheckouts extends ModelGrants {
   }
 
   /** The active sources that may serve the request. Seats of named users can't be booked. */
-  #inForce(ask: Ask): readonly ModelSource[] {
+  #activeParts(ask: Ask): readonly ModelSource[] {
     return this.usable(ask).filter((pool) => ask.book !== true || !isNamed(pool));
   }
 
@@ -256,7 +256,7 @@ export class ModelCheckouts extends ModelGrants {
   #asFarAsLet(ask: Ask): Ask {
     const least = Math.min(ask.count, ...this.lets(ask).map(({ left }) => left));
     // The highest count that the rules of any one pool allow.
-    const inPools = this.#inForce(ask).map((pool) => {
+    const inPools = this.#activeParts(ask).map((pool) => {
       const lets = pool.as === null ? [] : this.lets({ ...ask, feature: pool.name });
       return Math.min(Number.POSITIVE_INFINITY, ...lets.map(({ left }) => Math.floor(left / pool.price)));
     });
@@ -276,8 +276,8 @@ export class ModelCheckouts extends ModelGrants {
   #denySeats(open: readonly ModelSource[], wanted: Ask, ask: Ask): ModelDenial {
     const line = this.reservation(open, ask);
     return line !== undefined && this.isOnlyReserved(open, wanted)
-      ? denial('RESERVED', ask, { rule: `policy line ${line}`, ...this.seats(ask, this.#inForce(ask)) })
-      : denial('NO_SEATS', ask, this.seats(ask, this.#inForce(ask)));
+      ? denial('RESERVED', ask, { rule: `policy line ${line}`, ...this.seats(ask, this.#activeParts(ask)) })
+      : denial('NO_SEATS', ask, this.seats(ask, this.#activeParts(ask)));
   }
 }
 

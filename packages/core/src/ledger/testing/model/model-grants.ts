@@ -7,7 +7,7 @@ import type { Ask } from './model-policy.ts';
 import type { Client, Held, Past, Share, Waiting } from './model-records.ts';
 import { type Key, keyOf, type ModelGrant } from './model-replies.ts';
 import type { SeatHolder } from './model-seats.ts';
-import { baseLeaseOf, holdOf, inForce, leaseOf, type ModelPool, type ModelSource, poolsOf } from './model-terms.ts';
+import { activeParts, baseLeaseOf, holdOf, leaseOf, type ModelPool, type ModelSource, poolsOf } from './model-terms.ts';
 
 /** A source of seats, and their number. */
 export interface Part {
@@ -115,7 +115,7 @@ export class ModelGrants extends ModelBookings {
     const { minimumSeconds = 0 } = pool.parts[0]!;
     const lingerMs = this.lingerMs(pool);
     const untilMs = Math.max(this.timeMs + lingerMs, grant.sinceMs + minimumSeconds * 1000);
-    if (lingerMs + minimumSeconds === 0 || untilMs <= this.timeMs || inForce(pool, this.timeMs).length === 0)
+    if (lingerMs + minimumSeconds === 0 || untilMs <= this.timeMs || activeParts(pool, this.timeMs).length === 0)
       return false;
     const borrow = this.borrowed.find(({ share }) => share !== null && share === grant.share);
     if (borrow?.share?.terms.includes(' share user,host')) {
@@ -126,7 +126,7 @@ export class ModelGrants extends ModelBookings {
     const { user, host } = this.whoIs(grant);
     const { key, sinceMs, booking } = grant;
     const holder = grant.share?.terms ?? `${this.seatUser(user)} on ${host}`;
-    const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.askerOf(grant);
+    const client = this.ledgerVersion < usableSeatsVersion ? undefined : this.attributesOf(grant);
     const times = { sinceMs, ...this.calendar.deadline(untilMs) };
     this.lingering.push({ key, pool: grant.pool, holder, user, host, count: seats, ...times, booking, client });
     return true;

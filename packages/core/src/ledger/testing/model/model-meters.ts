@@ -6,7 +6,7 @@ import type { Ask } from './model-policy.ts';
 import { denial } from './model-reasons.ts';
 import type { Client } from './model-records.ts';
 import { type ModelDenial, type ModelReply, refused } from './model-replies.ts';
-import { countOf, countsFor, inForce, licensedEndMs, type ModelPool, startMsOf, sum } from './model-terms.ts';
+import { activeParts, countOf, countsFor, licensedEndMs, type ModelPool, startMsOf, sum } from './model-terms.ts';
 
 /** One consumption. The model keeps all of them. */
 interface Used {
@@ -67,7 +67,7 @@ export class ModelMeters extends ModelBorrows {
 
   #use(id: string, pool: ModelPool, count: number): void {
     const { key, name: feature, version } = pool;
-    const [counter, licensed] = [counterOf(pool, this.timeMs), countOf(inForce(pool, this.timeMs))];
+    const [counter, licensed] = [counterOf(pool, this.timeMs), countOf(activeParts(pool, this.timeMs))];
     const used = this.usedOf(pool) + count;
     const resetsAtMs = endOf(pool, this.timeMs);
     const view: ConsumptionView = {
@@ -92,13 +92,13 @@ export class ModelMeters extends ModelBorrows {
     for (const least of [ask.count, countMin])
       for (const isOverdraft of [false, true])
         for (const pool of pools) {
-          const parts = inForce(pool, this.timeMs);
+          const parts = activeParts(pool, this.timeMs);
           const left = (isOverdraft ? this.capacity(pool, parts) : countOf(parts)) - this.usedOf(pool);
           if (left >= least) return { pool, count: Math.min(left, ask.count) };
         }
     const resets = pools.flatMap((pool) => endOf(pool, this.timeMs) ?? []);
-    const count = sum(pools.map((pool) => countOf(inForce(pool, this.timeMs))));
-    const overdraft = sum(pools.map((pool) => this.capacity(pool, inForce(pool, this.timeMs)))) - count;
+    const count = sum(pools.map((pool) => countOf(activeParts(pool, this.timeMs))));
+    const overdraft = sum(pools.map((pool) => this.capacity(pool, activeParts(pool, this.timeMs)))) - count;
     return denial('USED_UP', ask, {
       count,
       ...(overdraft === 0 ? {} : { overdraft }),

@@ -1,7 +1,7 @@
 import { compareVersions } from '../../../license/feature-versions.ts';
 import type { Borrowed, Held, Name } from './model-records.ts';
 import { ModelRequests } from './model-requests.ts';
-import { coveredBy, inForce, isMetered, nameIn, poolsOf, versionIn } from './model-terms.ts';
+import { activeParts, coveredBy, isMetered, nameIn, poolsOf, versionIn } from './model-terms.ts';
 
 const byVersion = (a: string, b: string): number => compareVersions(versionIn(a), versionIn(b));
 
@@ -39,7 +39,7 @@ export class ModelMoves extends ModelRequests {
     const pools = poolsOf(this.features)
       .filter((pool) => pool.name === nameIn(key) && !isMetered(pool) && byVersion(pool.key, origin) >= 0)
       .sort((a, b) => byVersion(a.key, b.key));
-    return (pools.find((pool) => inForce(pool, this.timeMs).length > 0) ?? pools[0])?.key;
+    return (pools.find((pool) => activeParts(pool, this.timeMs).length > 0) ?? pools[0])?.key;
   }
 
   #place(seats: Held | Borrowed, key: string): void {

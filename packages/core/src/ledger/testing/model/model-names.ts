@@ -6,7 +6,16 @@ import type { Ask } from './model-policy.ts';
 import { denial, ModelReasons } from './model-reasons.ts';
 import type { Name, Share } from './model-records.ts';
 import { type ModelDenial, type ModelReply, rejected } from './model-replies.ts';
-import { countOf, inForce, isNamed, type ModelPool, type ModelSource, poolsOf, sharingOf, sum } from './model-terms.ts';
+import {
+  activeParts,
+  countOf,
+  isNamed,
+  type ModelPool,
+  type ModelSource,
+  poolsOf,
+  sharingOf,
+  sum,
+} from './model-terms.ts';
 
 const refusals = { taken: 'SEATS_TAKEN', leaving: 'SEAT_IN_USE', changesUsed: 'CHANGES_USED' } as const;
 
@@ -53,7 +62,7 @@ export class ModelNames extends ModelReasons {
     if (pools.some((pool) => !isNamed(pool) || this.nameOf(pool, user) !== undefined)) return null;
     const choices = pools.map((pool) => ({ pool, choice: this.#choose(pool, user) }));
     const { pool, choice } = choices.find((one) => one.choice !== 'taken') ?? choices[0]!;
-    const count = countOf(inForce(pool, this.timeMs));
+    const count = countOf(activeParts(pool, this.timeMs));
     const { per } = pool.parts[0]!.named!;
     const named = this.names.filter((name) => name.pool === pool.key && !name.isFree);
     const holders = named.map((name) => ({ user: name.user, host: '', count: 1, sinceMs: name.sinceMs }));
@@ -129,7 +138,7 @@ export class ModelNames extends ModelReasons {
     const uses = [...this.held, ...this.borrowed].filter(({ share }) => share === use).length;
     if (use !== undefined) return uses < (pool.parts[0]!.sharersMax ?? Number.POSITIVE_INFINITY);
     return (
-      (name === 'new' || !this.#isLeaving(pool, name)) && this.inUse(pool.key) < countOf(inForce(pool, this.timeMs))
+      (name === 'new' || !this.#isLeaving(pool, name)) && this.inUse(pool.key) < countOf(activeParts(pool, this.timeMs))
     );
   }
 
@@ -143,7 +152,7 @@ export class ModelNames extends ModelReasons {
   /** Chooses a seat for a user who has none: their former seat, a new one, or another user's former seat. */
   #choose(pool: ModelPool, user: string, given?: Name): Name | 'new' | keyof typeof refusals {
     const names = this.names.filter((name) => name.pool === pool.key);
-    const parts = inForce(pool, this.timeMs);
+    const parts = activeParts(pool, this.timeMs);
     if (names.filter(({ isFree }) => !isFree).length >= countOf(parts)) return 'taken';
     const own = names.find((name) => this.isSameUser(name.user, user));
     if (own !== undefined) return own;

@@ -1,4 +1,4 @@
-import type { Asker, PolicyDocument, PolicyRule, SelectorKind } from '../../../policy/document.ts';
+import type { PolicyDocument, PolicyRule, RequesterAttributes, SelectorKind } from '../../../policy/document.ts';
 import type { CheckoutItem } from '../../commands/commands.ts';
 import { nameMatchingVersion } from '../../contract/ledger-versions.ts';
 import type { GrantView, HolderView } from '../../contract/views.ts';
@@ -37,62 +37,62 @@ export class ModelPolicy {
   lingering: Lingering[] = [];
   readonly clients = new Map<string, Client>();
 
-  /** The rules of a kind that apply to the asker: the feature's own, then those for all features. */
-  protected rulesFor(kind: PolicyRule['kind'], feature: string, asker: Asker): readonly PolicyRule[] {
-    return [...this.#of(kind, feature, asker), ...this.#of(kind, '*', asker)];
+  /** The rules of a kind that apply to the requester: the feature's own, then those for all features. */
+  protected rulesFor(kind: PolicyRule['kind'], feature: string, requester: RequesterAttributes): readonly PolicyRule[] {
+    return [...this.#of(kind, feature, requester), ...this.#of(kind, '*', requester)];
   }
 
-  #of(kind: PolicyRule['kind'], feature: string, asker: Asker): readonly PolicyRule[] {
+  #of(kind: PolicyRule['kind'], feature: string, requester: RequesterAttributes): readonly PolicyRule[] {
     const rules = this.policy?.rules.filter((rule) => rule.kind === kind && rule.feature === feature) ?? [];
-    const named = rules.filter((rule) => rule.name !== '*' && this.#isNamed(rule, asker));
+    const named = rules.filter((rule) => rule.name !== '*' && this.#isNamed(rule, requester));
     const each = rules.filter(
       ({ name, by }) =>
         name === '*' &&
-        asker[by as keyof Asker] !== '' &&
-        !named.some((other) => other.by === by && this.#isOwn(other, asker)),
+        requester[by as keyof RequesterAttributes] !== '' &&
+        !named.some((other) => other.by === by && this.#isOwn(other, requester)),
     );
-    const { via } = asker;
+    const { via } = requester;
     const isOfService = (rule: PolicyRule) =>
       via !== undefined &&
       (kind === 'exclude' || kind === 'max') &&
       (rule.by === 'user' || rule.by === 'group') &&
       rule.name !== '*' &&
-      this.#isNamed(rule, { ...asker, user: via });
+      this.#isNamed(rule, { ...requester, user: via });
     return [...new Set([...named, ...each, ...rules.filter(isOfService)])];
   }
 
   /** Whether a matching rule replaces the one for `*`. A pattern does not, nor an exclusion under another domain. */
-  #isOwn({ by, name = '' }: PolicyRule, { user }: Asker): boolean {
+  #isOwn({ by, name = '' }: PolicyRule, { user }: RequesterAttributes): boolean {
     const policy = this.policy!;
     if ((by === 'user' || by === 'host') && policy.patterns && /[*?]/.test(name)) return false;
     return by !== 'user' || personOf(policy, name) === personOf(policy, user);
   }
 
-  #isNamed({ kind, by, name }: PolicyRule, asker: Asker): boolean {
+  #isNamed({ kind, by, name }: PolicyRule, requester: RequesterAttributes): boolean {
     const policy = this.policy!;
     const isAnyDomain = kind === 'exclude' && this.ledgerVersion >= nameMatchingVersion;
-    const aliases = isAnyDomain ? loginsOf(asker.user.toLowerCase()) : [];
+    const aliases = isAnyDomain ? loginsOf(requester.user.toLowerCase()) : [];
     const isUser = (written: string) =>
-      isPerson(policy, written, asker.user) ||
+      isPerson(policy, written, requester.user) ||
       aliases.some((alias) => hasName(policy, personOf(policy, written), alias));
     switch (by as SelectorKind) {
       case 'user':
         return isUser(name!);
       case 'group': {
         const linked = policy.directoryGroups?.[name!];
-        const logins = [personOf(policy, asker.user), ...aliases];
+        const logins = [personOf(policy, requester.user), ...aliases];
         const rules = linked === undefined ? [] : logins.map((login) => this.directory.rulesFor(linked, login));
         if (rules.includes('all') || (rules.includes('exclusions') && kind === 'exclude')) return true;
         return policy.groups[name!]!.some(isUser);
       }
       case 'host':
-        return hasName(policy, name!, asker.host);
+        return hasName(policy, name!, requester.host);
       case 'hostGroup':
-        return policy.hostGroups[name!]!.some((member) => hasName(policy, member, asker.host));
+        return policy.hostGroups[name!]!.some((member) => hasName(policy, member, requester.host));
       case 'address':
-        return isInRange(asker.address, name!);
+        return isInRange(requester.address, name!);
       default:
-        return asker[by as keyof Asker] === name;
+        return requester[by as keyof RequesterAttributes] === name;
     }
   }
 
@@ -104,7 +104,7 @@ export class ModelPolicy {
     return { user, host: client.host, ...(project && { project }), ...via, ...(label && { label }) };
   }
 
-  protected askerOf(ask: Pick<Ask, 'session' | 'named' | 'display' | 'address'>): Asker {
+  protected attributesOf(ask: Pick<Ask, 'session' | 'named' | 'display' | 'address'>): RequesterAttributes {
     const { display = '', address = '' } = ask;
     const { user, host, project = '', via } = this.whoIs(ask);
     const { product = '' } = this.clients.get(ask.session)!;
@@ -117,29 +117,29 @@ export class ModelPolicy {
     return rules.find((rule) => rule.feature === feature) ?? rules.find((rule) => rule.feature === '*');
   }
 
-  /** The rule that excludes the asker, with the denial code. */
+  /** The rule that excludes the requester, with the denial code. */
   protected barredBy(ask: Ask): { readonly code: 'EXCLUDED' | 'NOT_INCLUDED'; readonly line: number } | null {
-    const asker = this.askerOf(ask);
-    const excluded = this.rulesFor('exclude', ask.feature, asker);
+    const requester = this.attributesOf(ask);
+    const excluded = this.rulesFor('exclude', ask.feature, requester);
     if (excluded.length > 0) return { code: 'EXCLUDED', line: Math.min(...excluded.map(({ line }) => line)) };
     const lists = [ask.feature, '*'].map((feature) =>
       this.policy?.rules.filter((rule) => rule.kind === 'include' && rule.feature === feature),
     );
     const list = lists.find((rules) => rules !== undefined && rules.length > 0);
     if (list === undefined) return null;
-    const isIn = this.#of('include', list[0]!.feature, asker).length > 0;
+    const isIn = this.#of('include', list[0]!.feature, requester).length > 0;
     return isIn ? null : { code: 'NOT_INCLUDED', line: list[0]!.line };
   }
 
-  /** How many more seats each `max` rule allows the asker. */
+  /** How many more seats each `max` rule allows the requester. */
   protected lets(ask: Ask): readonly { key: string; rule: PolicyRule; line: number; left: number }[] {
-    const asker = this.askerOf(ask);
-    return this.rulesFor('max', ask.feature, asker)
+    const requester = this.attributesOf(ask);
+    return this.rulesFor('max', ask.feature, requester)
       .map((rule) => ({
-        key: `${ask.feature} ${this.policy!.rules.indexOf(rule)} ${this.#subject(rule, asker)}`,
+        key: `${ask.feature} ${this.policy!.rules.indexOf(rule)} ${this.#subject(rule, requester)}`,
         rule,
         line: rule.line,
-        left: rule.count! - this.#has(rule, ask.feature, this.#subject(rule, asker)),
+        left: rule.count! - this.#has(rule, ask.feature, this.#subject(rule, requester)),
       }))
       .sort((a, b) => a.line - b.line);
   }
@@ -176,10 +176,10 @@ export class ModelPolicy {
     return [...this.waiting, ...this.outside].sort((a, b) => a.serial - b.serial);
   }
 
-  /** Seats of the share that count for the asker by this rule already. */
+  /** Seats of the share that count for the requester by this rule already. */
   #partInShare(line: number, ask: Ask, share: Share | null): number {
     const rule = this.policy!.rules.find((one) => one.line === line)!;
-    const whose = this.#subject(rule, this.askerOf(ask));
+    const whose = this.#subject(rule, this.attributesOf(ask));
     const parts = this.#counted(rule, ask.feature, whose).filter((grant) => grant.share === share);
     return share === null ? 0 : Math.max(0, ...parts.map(({ count }) => count));
   }
@@ -191,7 +191,7 @@ export class ModelPolicy {
 
   protected unusedReservations(feature: string, ask?: Ask): readonly { rule: PolicyRule; unused: number }[] {
     const all = [feature, '*'].flatMap((name) => this.policy?.rules.filter(isReserving(name)) ?? []);
-    const rules = ask === undefined ? all : this.rulesFor('reserve', feature, this.askerOf(ask));
+    const rules = ask === undefined ? all : this.rulesFor('reserve', feature, this.attributesOf(ask));
     return rules.map((rule) => {
       const lingering = this.lingering.filter(
         ({ pool, client }) =>
@@ -206,9 +206,9 @@ export class ModelPolicy {
 
   protected priorityOf({ joint, ...ask }: Ask): number {
     if (joint !== undefined) return Math.min(...joint.features.map((feature) => this.priorityOf({ ...ask, feature })));
-    const asker = this.askerOf(ask);
-    const own = this.#of('priority', ask.feature, asker);
-    const rules = own.length > 0 ? own : this.#of('priority', '*', asker);
+    const requester = this.attributesOf(ask);
+    const own = this.#of('priority', ask.feature, requester);
+    const rules = own.length > 0 ? own : this.#of('priority', '*', requester);
     return Math.max(0, ...rules.map(({ count }) => count!));
   }
 
@@ -250,9 +250,11 @@ export class ModelPolicy {
   }
 
   /** The subject that a rule counts for. With `*`, each subject is counted separately. */
-  #subject({ by, name }: PolicyRule, asker: Asker): string {
+  #subject({ by, name }: PolicyRule, requester: RequesterAttributes): string {
     if (name !== '*') return '';
-    return by === 'user' ? personOf(this.policy!, asker.user) : asker[by as Exclude<keyof Asker, 'via'>];
+    return by === 'user'
+      ? personOf(this.policy!, requester.user)
+      : requester[by as Exclude<keyof RequesterAttributes, 'via'>];
   }
 
   #all(): readonly (Held | Borrowed)[] {
@@ -260,8 +262,8 @@ export class ModelPolicy {
   }
 
   #countsFor(rule: PolicyRule, feature: string, what: Held | Waiting | Borrowed, whose: string): boolean {
-    const asker = 'asker' in what ? what.asker : this.askerOf(what);
-    return this.rulesFor(rule.kind, feature, asker).includes(rule) && this.#subject(rule, asker) === whose;
+    const requester = 'requester' in what ? what.requester : this.attributesOf(what);
+    return this.rulesFor(rule.kind, feature, requester).includes(rule) && this.#subject(rule, requester) === whose;
   }
 }
 

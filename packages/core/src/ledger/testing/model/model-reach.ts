@@ -5,7 +5,7 @@ import { ModelLimitWaits } from './model-limit-waits.ts';
 import type { Ask } from './model-policy.ts';
 import type { Waiting } from './model-records.ts';
 import {
-  inForce,
+  activeParts,
   isMetered,
   isNamed,
   type ModelPool,
@@ -32,7 +32,7 @@ interface Shortfall {
 export abstract class ModelReach extends ModelLimitWaits {
   protected abstract isSharing(pool: ModelPool, ask: Ask): boolean;
 
-  /** Whether the asker owns one of the pool's named seats. */
+  /** Whether the requester owns one of the pool's named seats. */
   protected ownsSeat(_pool: ModelPool, _ask: Ask): boolean {
     return false;
   }
@@ -66,7 +66,7 @@ export abstract class ModelReach extends ModelLimitWaits {
   }
 
   protected floatingSeats(pool: ModelPool, timeMs: number): number {
-    return isNamed(pool) || isMetered(pool) ? 0 : this.capacity(pool, inForce(pool, timeMs));
+    return isNamed(pool) || isMetered(pool) ? 0 : this.capacity(pool, activeParts(pool, timeMs));
   }
 
   /** Deals the seats of a feature out to its reservations, highest version first. Returns the shares in one pool. */
@@ -76,7 +76,7 @@ export abstract class ModelReach extends ModelLimitWaits {
     reservations: readonly { rule: PolicyRule; unused: number }[],
     seatsIn: (pool: ModelPool) => number,
   ): readonly { line: number; seats: number; isOwn: boolean }[] {
-    const own = this.rulesFor('reserve', pool.name, this.askerOf(ask));
+    const own = this.rulesFor('reserve', pool.name, this.attributesOf(ask));
     const higher = poolsOf(this.features).filter(
       ({ name, version }) => name === pool.name && compareVersions(version, pool.version) > 0,
     );
@@ -110,7 +110,7 @@ export abstract class ModelReach extends ModelLimitWaits {
 
   #reach(pool: ModelSource, ask: Ask, timeMs: number, taken: number) {
     const hasNamedSeat =
-      isNamed(pool) && ask.book !== true && inForce(pool, timeMs).length > 0 && this.ownsSeat(pool, ask);
+      isNamed(pool) && ask.book !== true && activeParts(pool, timeMs).length > 0 && this.ownsSeat(pool, ask);
     const licensed = hasNamedSeat ? 1 : this.floatingSeats(pool, timeMs);
     const unused = this.unusedReservations(pool.name).map(({ rule }) => ({ rule, unused: rule.count! }));
     const kept = this.dealReserved(pool, ask, unused, (one) => this.floatingSeats(one, timeMs)).filter(
@@ -118,7 +118,7 @@ export abstract class ModelReach extends ModelLimitWaits {
     );
     const limit = (seats: number, cause?: Cause) => ({ seats: Math.floor(seats), cause });
     const maxLimits = (feature: string, price: number) =>
-      [...this.rulesFor('max', feature, this.askerOf(ask))]
+      [...this.rulesFor('max', feature, this.attributesOf(ask))]
         .sort((a, b) => a.line - b.line)
         .map(({ line, count }) => limit(count! / price, { code: 'MAX_REACHED', rule: `policy line ${line}` }));
     const unreserved = licensed - taken - sum(kept.map(({ seats }) => seats));

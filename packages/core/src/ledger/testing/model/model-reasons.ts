@@ -3,7 +3,7 @@ import type { Ask } from './model-policy.ts';
 import type { ModelDenial } from './model-replies.ts';
 import { ModelSeats } from './model-seats.ts';
 import { versionOf } from './model-sources.ts';
-import { countOf, inForce, isMetered, type ModelSource, startMsOf, sum, supportEndMs } from './model-terms.ts';
+import { activeParts, countOf, isMetered, type ModelSource, startMsOf, sum, supportEndMs } from './model-terms.ts';
 
 /** Why a checkout is denied by the license, and the numbers that the denial names. */
 export class ModelReasons extends ModelSeats {
@@ -23,7 +23,7 @@ export class ModelReasons extends ModelSeats {
     const pools = this.fitting(ask);
     const supportedUntilMs = Math.max(...sufficient.map(supportEndMs));
     if (pools.length === 0) return denial('RELEASE_NOT_COVERED', ask, { supportedUntilMs });
-    const usable = pools.filter((pool) => inForce(pool, this.timeMs).length > 0);
+    const usable = pools.filter((pool) => activeParts(pool, this.timeMs).length > 0);
     if (usable.length === 0) {
       const isEarly = pools.some(({ parts }) => parts.some((part) => startMsOf(part) > this.timeMs));
       return isEarly ? denial('NOT_STARTED', ask, this.#earliest(ask)) : denial('EXPIRED', ask);
@@ -38,7 +38,7 @@ export class ModelReasons extends ModelSeats {
 
   /** Denies a client for whom too few seats remain after the policy bars it from suites and tokens. */
   protected narrowed(ask: Ask, all = this.fitting(ask)): ModelDenial | null {
-    const isUsable = (pool: ModelSource) => inForce(pool, this.timeMs).length > 0;
+    const isUsable = (pool: ModelSource) => activeParts(pool, this.timeMs).length > 0;
     const open = all.filter((pool) => this.barredFrom(pool, ask) === null);
     if (open.length === all.length) return null;
     const barring = all.filter(isUsable).flatMap((pool) => this.barredFrom(pool, ask) ?? []);
@@ -60,8 +60,8 @@ export class ModelReasons extends ModelSeats {
   protected seats(ask: Ask, pools = this.usable(ask)): Partial<ModelDenial> {
     // Converts a pool's seats to seats of the requested feature.
     const good = (pool: ModelSource, seats: number) => Math.floor(seats / pool.price);
-    const count = sum(pools.map((pool) => good(pool, countOf(inForce(pool, this.timeMs)))));
-    const all = pools.map((pool) => this.capacity(pool, inForce(pool, this.timeMs)));
+    const count = sum(pools.map((pool) => good(pool, countOf(activeParts(pool, this.timeMs)))));
+    const all = pools.map((pool) => this.capacity(pool, activeParts(pool, this.timeMs)));
     const capacity = sum(pools.map((pool, at) => good(pool, all[at]!)));
     const overdraft = count === Number.POSITIVE_INFINITY ? 0 : capacity - count;
     return {
@@ -78,7 +78,7 @@ export class ModelReasons extends ModelSeats {
         .filter((taken) => pools.some(({ key }) => key === taken.pool))
         .slice(0, 10)
         .map((taken) => {
-          const { user, host } = 'asker' in taken ? taken : this.whoIs(taken);
+          const { user, host } = 'requester' in taken ? taken : this.whoIs(taken);
           return { user, host, count: Math.floor(taken.count / taken.price), sinceMs: taken.sinceMs };
         }),
       ...this.#earliest(ask),

@@ -1,4 +1,4 @@
-import type { Asker } from '../../../policy/document.ts';
+import type { RequesterAttributes } from '../../../policy/document.ts';
 import type { EndReason } from '../../contract/end-reasons.ts';
 import type { HolderFields } from '../../state/holder-identity.ts';
 import type { TestFeature } from '../ledger-fixture.ts';
@@ -69,7 +69,7 @@ export interface Lingering {
   readonly serial: number;
   readonly booking: string | undefined;
   /** The client whose reservations the seats use. */
-  readonly client: Asker | undefined;
+  readonly client: RequesterAttributes | undefined;
 }
 
 /** A seat of a named user. */
@@ -93,7 +93,7 @@ export interface Borrowed {
   /** See {@link Held.order}. */
   readonly order: number;
   /** The requester, as the policy's rules see it. */
-  readonly asker: Asker;
+  readonly requester: RequesterAttributes;
   pool: string;
   readonly user: string;
   readonly host: string;

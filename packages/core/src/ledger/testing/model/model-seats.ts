@@ -5,8 +5,8 @@ import { ModelReach } from './model-reach.ts';
 import type { Share, Waiting } from './model-records.ts';
 import { personOf } from './model-subjects.ts';
 import {
+  activeParts,
   countOf,
-  inForce,
   isMetered,
   isNamed,
   type ModelFeature,
@@ -116,7 +116,7 @@ export class ModelSeats extends ModelReach {
   /** Whether the seats are there, but reserved for others. */
   protected isOnlyReserved(pools: readonly ModelSource[], ask: Ask): boolean {
     return pools.filter(isFloating).some((pool) => {
-      const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+      const free = this.capacity(pool, activeParts(pool, this.timeMs)) - this.inUse(pool.key);
       return this.needed(pool, { ...ask, count: ask.countMin ?? ask.count }) <= free;
     });
   }
@@ -125,7 +125,7 @@ export class ModelSeats extends ModelReach {
   protected firstWithSeats(pools: readonly ModelSource[], ask: Ask): ModelSource | undefined {
     const has = (seats: (pool: ModelPool, parts: readonly ModelFeature[]) => number) =>
       pools.filter(isFloating).find((pool) => {
-        const free = seats(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+        const free = seats(pool, activeParts(pool, this.timeMs)) - this.inUse(pool.key);
         return this.needed(pool, ask) <= Math.min(free, this.unreserved(pool, ask));
       });
     return has((_, parts) => countOf(parts)) ?? has((pool, parts) => this.capacity(pool, parts));
@@ -140,7 +140,7 @@ export class ModelSeats extends ModelReach {
       for (const pool of pools.filter(isFloating))
         for (let count = ask.count - 1; count >= (ask.countMin ?? ask.count); count--) {
           const needed = this.needed(pool, { ...ask, count });
-          const parts = inForce(pool, this.timeMs);
+          const parts = activeParts(pool, this.timeMs);
           const free = (isOverdraft ? this.capacity(pool, parts) : countOf(parts)) - this.inUse(pool.key);
           if (needed === 0 || needed <= Math.min(free, this.unreserved(pool, ask))) return { pool, count };
         }
@@ -167,7 +167,7 @@ export class ModelSeats extends ModelReach {
 
   /** Whether `count` more seats would exceed the licensed count. */
   protected overdraws(pool: ModelPool, count: number): boolean {
-    return count > 0 && this.inUse(pool.key) + count > countOf(inForce(pool, this.timeMs));
+    return count > 0 && this.inUse(pool.key) + count > countOf(activeParts(pool, this.timeMs));
   }
 
   /** The license's linger time, or the policy's if that is longer. */
@@ -186,7 +186,7 @@ export class ModelSeats extends ModelReach {
         .filter(({ joint }) => joint !== undefined && joint !== ask.joint && joint.keepsFromMs <= this.timeMs)
         .map((entry) => entry.count * (this.awaited(entry).find(({ key }) => key === pool.key)?.price ?? 0)),
     );
-    const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+    const free = this.capacity(pool, activeParts(pool, this.timeMs)) - this.inUse(pool.key);
     const unkept = kept === 0 ? Number.POSITIVE_INFINITY : Math.max(free - kept, this.ownReserved(pool, ask));
     if (this.ledgerVersion < usableSeatsVersion) return Math.min(unkept, this.#unreservedOf(pool.name, ask));
     const reserved = sum(this.keptFrom(pool, ask).map(({ seats }) => seats));
@@ -197,7 +197,7 @@ export class ModelSeats extends ModelReach {
   protected leavesEnough(pool: ModelPool, ask: Ask, seats: number): boolean {
     const priceOf = (entry: Waiting) => this.awaited(entry).find(({ key }) => key === pool.key)?.price ?? 0;
     const waiting = this.waiting.filter((entry) => !entry.joint && priceOf(entry) > 0);
-    const free = this.capacity(pool, inForce(pool, this.timeMs)) - this.inUse(pool.key);
+    const free = this.capacity(pool, activeParts(pool, this.timeMs)) - this.inUse(pool.key);
     const needed = seats + sum(waiting.map((entry) => entry.count * priceOf(entry)));
     return waiting.every(({ isAdmitted }) => isAdmitted) && needed <= Math.min(free, this.unreserved(pool, ask));
   }
@@ -241,7 +241,7 @@ export class ModelSeats extends ModelReach {
       (pool) => pool.name === feature && isFloating(pool) && !isMetered(pool),
     );
     const free = pools.map((pool) => {
-      const parts = inForce(pool, this.timeMs);
+      const parts = activeParts(pool, this.timeMs);
       return parts.length === 0 ? 0 : Math.max(0, this.capacity(pool, parts) - this.inUse(pool.key));
     });
     return sum(free);

@@ -4,10 +4,10 @@ import { ModelCalendar } from './model-calendar.ts';
 import { type Ask, ModelPolicy } from './model-policy.ts';
 import type { Waiting } from './model-records.ts';
 import {
+  activeParts,
   ahead,
   countOf,
   coveredBy,
-  inForce,
   isMetered,
   isNamed,
   type ModelFeature,
@@ -101,13 +101,13 @@ export class ModelSources extends ModelPolicy {
     return as === null ? null : this.barredBy({ ...ask, feature: name });
   }
 
-  /** The fitting pools whose own rules admit the asker. */
+  /** The fitting pools whose own rules admit the requester. */
   protected admitted(ask: Ask): readonly ModelSource[] {
     return this.fitting(ask).filter((pool) => this.barredFrom(pool, ask) === null);
   }
 
   protected usable(ask: Ask): readonly ModelSource[] {
-    return this.admitted(ask).filter((pool) => inForce(pool, this.timeMs).length > 0);
+    return this.admitted(ask).filter((pool) => activeParts(pool, this.timeMs).length > 0);
   }
 
   /** What is left of a name's wait, ms. */
@@ -131,7 +131,7 @@ export class ModelSources extends ModelPolicy {
 
   /** The most seats that one checkout could get if the pool were unused. */
   protected seatsAtMost(pool: ModelSource): number {
-    return isNamed(pool) ? 1 : Math.floor(this.capacity(pool, inForce(pool, this.timeMs)) / pool.price);
+    return isNamed(pool) ? 1 : Math.floor(this.capacity(pool, activeParts(pool, this.timeMs)) / pool.price);
   }
 
   /** Whether the license could serve the request now or in the future. */

@@ -125,7 +125,7 @@ export function countOf(parts: readonly ModelFeature[]): number {
   return sum(parts.map(({ count }) => (count === 'uncounted' ? Number.POSITIVE_INFINITY : count)));
 }
 
-export function inForce(pool: ModelPool, timeMs: number): readonly ModelFeature[] {
+export function activeParts(pool: ModelPool, timeMs: number): readonly ModelFeature[] {
   return pool.parts.filter((part) => startMsOf(part) <= timeMs && timeMs < endMs(part));
 }
 

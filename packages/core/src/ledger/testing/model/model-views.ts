@@ -5,7 +5,7 @@ import { keyOf, withoutId } from './model-replies.ts';
 import { coveredBy, isMetered, poolsOf, sum } from './model-terms.ts';
 import type { ReferenceModel } from './reference-model.ts';
 
-/** An asker whom no rule names. */
+/** A requester whom no rule names. */
 const nobody = { user: '', host: '', project: '', product: '', display: '', address: '' };
 
 /** The views of the model's state. */

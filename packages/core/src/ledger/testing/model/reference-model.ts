@@ -20,7 +20,7 @@ import { denial } from './model-reasons.ts';
 import type { Held, Waiting } from './model-records.ts';
 import { type ModelDenial, type ModelGrant, type ModelReply, rejected } from './model-replies.ts';
 import { ModelSpellings } from './model-spellings.ts';
-import { ahead, holdOf, inForce, isNamed, leaseOf, longerOf, type ModelFeature, poolsOf } from './model-terms.ts';
+import { activeParts, ahead, holdOf, isNamed, leaseOf, longerOf, type ModelFeature, poolsOf } from './model-terms.ts';
 
 interface ModelLicense {
   readonly id: string;
@@ -354,7 +354,7 @@ export class ReferenceModel extends ModelSpellings {
     }
     for (const pool of poolsOf(this.features)) {
       if (this.isSpared(pool)) continue;
-      const isOver = ahead(pool, this.timeMs).length < pool.parts.length && inForce(pool, this.timeMs).length === 0;
+      const isOver = ahead(pool, this.timeMs).length < pool.parts.length && activeParts(pool, this.timeMs).length === 0;
       for (const grant of this.held.filter((one) => isOver && one.pool === pool.key)) this.end(grant, 'expired', true);
       if (isOver) this.lingering = this.lingering.filter((one) => one.pool !== pool.key);
     }

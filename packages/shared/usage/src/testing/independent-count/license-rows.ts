@@ -31,7 +31,7 @@ export function licensedRowsAt(features: readonly LicenseFeature[], atMs: number
     const add = (row: Row, count: number) =>
       rows.set(row.key, { row, terms, count: (rows.get(row.key)?.count ?? 0) + count });
     const seats = terms.count === 'uncounted' ? Number.POSITIVE_INFINITY : terms.count;
-    const count = isInForce(terms, atMs) ? seats : 0;
+    const count = isActive(terms, atMs) ? seats : 0;
     if (terms.package === undefined) add(rowOf(terms.name, terms.version), count);
     for (const { name, version, seats: each = 1 } of terms.package ?? []) add(rowOf(name, version), count * each);
     for (const { name, version } of terms.suite ?? []) add(rowOf(name, version, terms.name), count);
@@ -41,7 +41,7 @@ export function licensedRowsAt(features: readonly LicenseFeature[], atMs: number
   return rows;
 }
 
-function isInForce({ startsAt, expiresAt, graceDays = 0 }: LicenseFeature, atMs: number): boolean {
+function isActive({ startsAt, expiresAt, graceDays = 0 }: LicenseFeature, atMs: number): boolean {
   if (startsAt !== undefined && atMs < Date.parse(startsAt)) return false;
   if (expiresAt === undefined) return true;
   const isDate = !expiresAt.includes('T');

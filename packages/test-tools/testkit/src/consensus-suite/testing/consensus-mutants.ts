@@ -72,13 +72,13 @@ export const consensusMutants: readonly Mutant<Breakage>[] = [
   {
     deed: 'confirms a read barrier by a round that began before',
     broken: engine((inner) => {
-      let underWay: Promise<void> | undefined;
+      let pending: Promise<void> | undefined;
       return {
         readBarrier() {
-          underWay ??= inner.readBarrier().finally(() => {
-            underWay = undefined;
+          pending ??= inner.readBarrier().finally(() => {
+            pending = undefined;
           });
-          return underWay;
+          return pending;
         },
       };
     }),

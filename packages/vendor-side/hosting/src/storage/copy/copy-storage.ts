@@ -115,9 +115,9 @@ async function fill(from: ReadPlace, to: LockedPlace, copy: CopyRecord): Promise
       const message = `The log of ${damaged[0]} is damaged, so nothing was moved. Run \`lic hosting recover\` for that customer first.`;
       throw new LicError('STORE_FAILED', message);
     }
-    const lasting = items.filter(isLasting);
-    for (const item of lasting) written.add(item);
-    await to.add(lasting);
+    const permanent = items.filter(isPermanent);
+    for (const item of permanent) written.add(item);
+    await to.add(permanent);
   }
 
   const [different] = written.differencesFrom(await checksumsOf(to));
@@ -153,7 +153,7 @@ function isUnfinished({ state }: ReadPlace, { id }: CopyRecord): boolean {
 }
 
 /** Drafts of files, and requests to the source's processes, mean nothing in a copy. */
-function isLasting(item: StoredItem): boolean {
+function isPermanent(item: StoredItem): boolean {
   if (item.kind === 'damage') return false;
   if (item.kind === 'log') return true;
   return !item.name.endsWith('.tmp') && !(item.label === null && isRequestDocument(item.name));

@@ -37,7 +37,7 @@ export class MemoryDatabase {
   readonly #plantedFault: PlantedFault | undefined;
   readonly #cutUntilMs = new Map<VirtualRuntime, number>();
   #commits: Commit[] = [];
-  #standByBackAtMs = 0;
+  #standbyBackAtMs = 0;
   #primaryBackAtMs = 0;
   /** A former primary, and the processes that still reach it. */
   #deposed:
@@ -72,8 +72,8 @@ export class MemoryDatabase {
   }
 
   /** Kills the synchronous standby. Commits wait until another has replaced it, even if their calls fail meanwhile. */
-  killStandBy(replacedAfterMs: number): void {
-    this.#standByBackAtMs = this.#world.nowMs + replacedAfterMs;
+  killStandby(replacedAfterMs: number): void {
+    this.#standbyBackAtMs = this.#world.nowMs + replacedAfterMs;
     this.#world.schedule(replacedAfterMs, () => this.#commitDue());
   }
 
@@ -161,7 +161,7 @@ export class MemoryDatabase {
 
   #commitDue(): void {
     const { nowMs } = this.#world;
-    if (nowMs < this.#standByBackAtMs) return;
+    if (nowMs < this.#standbyBackAtMs) return;
     while (this.#commits[0] !== undefined && this.#commits[0].dueAtMs <= nowMs) this.#commits.shift()?.apply();
   }
 }

@@ -3,7 +3,7 @@ import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
 import { firstDayOf, graceEndOf, poolOf, withMembers } from '../features.ts';
 
 /** The number of licenses from which entries with different ends share a license, which is then signed more often. */
-const roomyLicensesMax = 24;
+const licensesSoftMax = 24;
 
 /** The entries of one license of the next file. */
 export interface Group {
@@ -46,7 +46,7 @@ export function groupEntries(
   for (const entry of rest) {
     const pool = poolOf(entry);
     const hasRoom = (group: Group) => pools.get(group)?.has(pool) !== true;
-    const isTight = fresh.length + continued.length >= roomyLicensesMax;
+    const isTight = fresh.length + continued.length >= licensesSoftMax;
     const found =
       fresh.find((one) => one.features[0]?.expiresAt === entry.expiresAt && hasRoom(one)) ??
       (isTight ? [...fresh, ...continued.toReversed()].find(hasRoom) : undefined);
