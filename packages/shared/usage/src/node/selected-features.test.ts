@@ -71,7 +71,7 @@ it.each([undefined, 'solve'])(
   { tags: 'slow' },
   async (feature) => {
     const { reader, nowMs } = await simulated(8);
-    const price = { amount: 100, per: 'year' } as const;
+    const price = { amount: 100, per: 'year', line: 1 } as const;
     const prices = { currency: 'EUR', features: ['cad', 'credits'].map((name) => ({ feature: name, ...price })) };
     const { costs, ...whole } = await reader.summary({ nowMs, feature, prices });
     expect(costs?.cents).toBeGreaterThan(0);

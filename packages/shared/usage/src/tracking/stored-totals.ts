@@ -107,12 +107,17 @@ export function storeTotals(totals: Totals): StoredTotals {
   const fields = people.all.flatMap((one) => [
     texts.of(one.user),
     texts.of(one.project),
-    groups.of(JSON.stringify(one.groups)),
+    groups.of(one.groups.join('\n')),
   ]);
   return {
     pools: { ids: all.map(({ id }) => id), skipped: totals.skipped, missing: totals.missing, lost: totals.lost },
     rows: rows.map((row) => JSON.stringify(row)).join('\n'),
-    people: { people: fields, groups: groups.all.map((text) => JSON.parse(text)), texts: texts.all, crossing },
+    people: {
+      people: fields,
+      groups: groups.all.map((text) => (text === '' ? [] : text.split('\n'))),
+      texts: texts.all,
+      crossing,
+    },
     uses: numbers.end(),
     series: joined(all.flatMap(({ series }) => series)),
   };
@@ -129,7 +134,7 @@ export function addStored(totals: Totals, stretch: StoredTotals, scope?: Feature
   const rows = new Map<string, { readonly row: RowTotals; readonly usesAt: number }>();
   for (const [at, id] of pools.ids.entries()) {
     if (!isInScope(id, scope)) continue;
-    const stored: StoredRow = JSON.parse(lines[at]!);
+    const stored = JSON.parse(lines[at]!) as StoredRow;
     const row = totals.row(stored.key, id);
     row.add(stored);
     row.isNamed ||= stored.isNamed;
