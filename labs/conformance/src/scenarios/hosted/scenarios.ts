@@ -1,6 +1,6 @@
 import type { HostedScenario, Scenario } from '../../runner/scenario.ts';
 import { lastDayOfSale } from '../../servers/hosted-server.ts';
-import { borrowIssuerScenarios } from '../ordinary-day/lenders.ts';
+import { borrowIssuerScenarios } from '../ordinary-day/issuers.ts';
 import { moveScenarios } from '../ordinary-day/moves.ts';
 import { outageScenarios } from '../ordinary-day/outages.ts';
 import { serviceScenarios } from '../ordinary-day/service.ts';

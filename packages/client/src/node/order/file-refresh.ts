@@ -1,6 +1,6 @@
 import type { LicError, Runtime } from '@lic/interfaces';
 import type { Activations } from '../activation/activations.ts';
-import { expiredDenials, explained, lackingRecords } from '../activation/spent-denials.ts';
+import { expiredDenials, explained, lackingRecords } from '../activation/expired-denials.ts';
 import type { Refresh, Source } from '../sources/source.ts';
 import type { Failure } from './source-failures.ts';
 

@@ -22,7 +22,7 @@ import {
 import { SourceList } from '../sources/source-list.ts';
 import type { SourceListParts } from '../sources/source-list-parts.ts';
 import { type FileRefresh, prepareFileRefresh } from './file-refresh.ts';
-import { BorrowIssuers } from './lenders.ts';
+import { BorrowIssuers } from './issuers.ts';
 import {
   combinedError,
   type Failure,
