@@ -107,14 +107,14 @@ export function storeTotals(totals: Totals): StoredTotals {
   const fields = people.all.flatMap((one) => [
     texts.of(one.user),
     texts.of(one.project),
-    groups.of(one.groups.join('\n')),
+    groups.of(JSON.stringify(one.groups)),
   ]);
   return {
     pools: { ids: all.map(({ id }) => id), skipped: totals.skipped, missing: totals.missing, lost: totals.lost },
     rows: rows.map((row) => JSON.stringify(row)).join('\n'),
     people: {
       people: fields,
-      groups: groups.all.map((text) => (text === '' ? [] : text.split('\n'))),
+      groups: groups.all.map((text) => JSON.parse(text) as string[]),
       texts: texts.all,
       crossing,
     },
