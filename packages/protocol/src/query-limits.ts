@@ -3,9 +3,9 @@ export const queryLimits = {
   /** The maximum number of rows in a page. */
   rowsMax: 1_000,
   rowsDefault: 100,
-  /** The maximum number of features whose history is asked for simultaneously. */
+  /** The maximum number of features whose history one request asks for. */
   historiesMax: 200,
-  /** The maximum number of clients whose seats under the policy are asked for simultaneously. */
+  /** The maximum number of clients whose seats under the policy one request asks for. */
   clientsMax: 200,
   /** The maximum number of reservations that are listed for one pool. */
   reservationsMax: 20_000,

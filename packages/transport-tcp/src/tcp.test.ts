@@ -239,7 +239,7 @@ describe('tls', () => {
 });
 
 it.each(['tcp', 'tls'])(
-  '%s: many clients that send simultaneously are read over several iterations, and a peer immediately',
+  '%s: many clients that send simultaneously are read over several iterations, and a peer is read immediately',
   { tags: 'slow' },
   async (scheme) => {
     const received: string[] = [];

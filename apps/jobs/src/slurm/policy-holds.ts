@@ -41,7 +41,7 @@ const textOf = ({ message, code }: Refusal): string => `${message} (${code})`;
  */
 export class PolicyHolds {
   readonly #parts: PolicyHoldsParts;
-  /** A whole array may be refused simultaneously. */
+  /** All tasks of an array may be refused together. */
   readonly #queue = new SerialQueue();
 
   constructor(parts: PolicyHoldsParts) {

@@ -4,7 +4,7 @@
 
 #include "client/client.h"
 
-/** The holder that has waited longest, so that a slow disk starves none.NULL if none is due. */
+/** The holder that has waited longest, so that a slow disk starves none. NULL if none is due. */
 struct local_holder *disk_first_due(const lic_client *client);
 
 bool disk_has_work(const lic_client *client);

@@ -22,8 +22,8 @@ export async function loseEtcdLeader(cluster: LocalCluster, fault: 'kill' | 'pau
   for (const member of cluster.members) clients.set(member, await EtcdClient.connect(member.endpoint));
   const value = Buffer.alloc(commandBytes, 'x');
   await Promise.all([...clients.values()].map((client) => client.put('failover', value)));
-  // With this tuning etcd may change its leader automatically on a busy machine, so the fault must follow this query at
-  // once.
+  // With this tuning etcd may change its leader spontaneously on a busy machine, so the fault must follow this query
+  // immediately.
   const leader = await cluster.leader();
   clients.get(leader)?.close();
   clients.delete(leader);

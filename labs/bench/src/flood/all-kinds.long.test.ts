@@ -6,7 +6,7 @@ import { floodKinds } from './kinds.ts';
 
 const floodMs = 10_000;
 
-it('all kinds of sustained flood simultaneously cause no failover, exhaust no small heap, and stop no checkout', async () => {
+it('all kinds of sustained flood together cause no failover, exhaust no small heap, and stop no checkout', async () => {
   await using triad = await startTriad(ownBuild, { env: { NODE_OPTIONS: '--max-old-space-size=256' } });
   await triad.healthyLeader();
   await using client = triadClient(triad, 'regular');

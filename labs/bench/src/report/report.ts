@@ -3,7 +3,7 @@ import type { Spread } from '@lic/support/quantiles';
 /** The measured quantity and its load. */
 export interface Subject {
   readonly what: string;
-  /** How many clients simultaneously, if that is varied. */
+  /** The number of concurrent clients, if that is varied. */
   readonly clients?: number;
   /** How many grants are held, if that is varied. */
   readonly grants?: number;

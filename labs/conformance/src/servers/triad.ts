@@ -130,7 +130,7 @@ export class Triad extends Servers implements AsyncDisposable {
     return signLicense({ terms, id, issuedAt, privateKeyPem: changes.key?.privateKeyPem ?? firstKey });
   }
 
-  /** Loads licenses in place of those in effect. */
+  /** Loads licenses in place of the active ones. */
   async load(...licenses: readonly string[]): Promise<void> {
     this.#hasOtherLicense = true;
     await this.admin({ verb: 'reload', license: joinLicenses(licenses) });

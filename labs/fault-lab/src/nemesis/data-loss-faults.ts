@@ -12,7 +12,7 @@ const copyAgeMs = 3_000;
 const damagedByte = 8_192;
 
 /**
- * Faults that destroy a server's data. A triad can't recover from two simultaneously, so each waits until all three
+ * Faults that destroy a server's data. A triad can't recover from two at a time, so each waits until all three
  * servers are in sync and can vote, and lasts until the server can vote again.
  */
 export function dataLossFaults(tools: FaultTools): Record<'restored' | 'emptied' | 'damaged', Injector> {

@@ -68,7 +68,7 @@ test.for([
   },
 );
 
-test('a draft with content is left to its slow writer, but not permanently', async () => {
+test('a draft with content is left to its slow writer, but not forever', async () => {
   const directory = testDirectory();
   writeFileSync(join(directory, '.store.draft.elsewhere-1.x'), 'being synced');
   const { file, world } = pausingWriter(directory, 1_000, () => 'idle');

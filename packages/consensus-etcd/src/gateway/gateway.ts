@@ -11,7 +11,7 @@ import { type Trouble, troubleOf } from './trouble.ts';
 const attemptMsMax = 2_000;
 /** Longest pause after all members have failed. Milliseconds. */
 const pauseMsMax = 200;
-/** New tokens of one call. While an administrator changes several users, each token may be outdated simultaneously. */
+/** New tokens of one call. While an administrator changes several users, each token may be outdated immediately. */
 const newTokensMax = 10;
 /**
  * A call that has timed out for this long fetches a new token. A simple token contains an index of etcd's log, and a

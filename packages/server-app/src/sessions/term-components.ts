@@ -71,7 +71,7 @@ export function createTermComponents(parts: SessionServiceParts) {
   const inFlight = new RequestsInFlight();
   const activity = new ClientActivity({ table, holds, inFlight, ...parts });
   const shares = new AddressShares(ledger, options);
-  // Absent sessions raise no extension, since they may be dead. The active one outlasts their return.
+  // Absent sessions raise no extension, since they may be dead. The active extension outlasts their return.
   const leases = new LeaseExtender({ returnMs: () => table.returnMs, ...parts });
   hooks.leaseChecks.atStart?.(leases);
   const proposer = new RequestProposer({ queue, shares, keys, ...parts });

@@ -5,7 +5,7 @@ import { Changes } from '../../parts/changes.tsx';
 const linesShownMax = 40;
 
 interface Props {
-  /** The policy that the user began to edit, and the active one now. */
+  /** The policy that the user began to edit, and the one that is active now. */
   readonly before: string;
   readonly after: string;
   readonly onMerged: () => void;

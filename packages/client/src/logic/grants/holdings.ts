@@ -232,7 +232,7 @@ export class Holdings {
     const isNewSkew = this.hasUnseenSkew(clocks);
     if (isNewSkew) {
       this.#skewedSinceMs = clocks.monotonicMs;
-      // The monotonic clock may have been stalled while the machine slept.
+      // The monotonic clock may have stopped while the machine slept.
       this.#extendedMs = -Infinity;
       this.reconnecting();
     }

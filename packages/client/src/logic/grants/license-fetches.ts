@@ -83,7 +83,7 @@ function isGranting(message: ServerMessage): message is GrantingMessage {
 }
 
 /**
- * Marks the license that the answer names as in effect. Returns false if it names none that is verified for this
+ * Marks as active the license that the answer names. Returns false if it names none that is verified for this
  * server.
  */
 function putNamedFirst(link: ServerLink, { licenseHash }: GrantingMessage): boolean {

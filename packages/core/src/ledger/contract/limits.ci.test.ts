@@ -16,7 +16,7 @@ describe('limits', () => {
     a.take('compare');
   });
 
-  it('several features simultaneously count against the limit of one client, each as a grant', () => {
+  it('several features in one checkout count against the limit of one client, each as a grant', () => {
     const fixture = new LedgerFixture(['compare', 'merge', 'print'].map((name) => ({ name, count: 'uncounted' })));
     const a = fixture.client('a');
     a.take('compare');

@@ -16,7 +16,7 @@ export const sharedLogRules: LogRules = {
   canLoseEntriesUnnoticed: true,
   versionWaitMs: { initial: 0, upgrade: 10 * 60_000 },
   installFields: { anyServers: true },
-  // Any number of servers may be exchanged simultaneously.
+  // Any number of servers may be exchanged in one step.
   checkServerExchange: () => {},
   removalOf: ({ self, servers, members }) => (servers?.includes(self) || members.includes(self) ? null : unnamedText),
   troubleOf: ({ members, trouble, isolatedBecause }, self) => {

@@ -18,7 +18,7 @@ const dialMsMax = 4_000;
 /** The outcome of a dial. Both `connection` and `failure` are absent if this server has no transport for the address. */
 export interface Dial extends Visit {
   readonly connection?: Connection | undefined;
-  /** The code of a failure that may show that the connection was refused. */
+  /** The code of a failure that may show that no server listens at the address. */
   readonly code?: string | undefined;
 }
 

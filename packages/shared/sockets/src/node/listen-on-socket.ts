@@ -64,7 +64,7 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
   const { server, take, onClose } = create(options, asked);
   const takePlain = (socket: Socket): void => {
     skipHandshake(server, socket);
-    // A server that accepts connections by itself reads them immediately.
+    // A server that handles connections itself reads them immediately.
     if (take === undefined) socket.resume();
   };
   const queueOptions = {

@@ -145,7 +145,7 @@ export class Gauges {
     this.#follow(atMs, false);
   }
 
-  /** Applies what the license changes automatically, up to and including `atMs`. */
+  /** Applies the changes that the license's dates cause, up to and including `atMs`. */
   followTo(atMs: number): void {
     while (this.#changeMs <= atMs) this.#follow(this.#changeMs, true);
   }

@@ -18,7 +18,7 @@ export interface NamedServer {
 /** A feature in the terms of a license. */
 export type Feature = Terms['features'][number];
 
-/** The most seats of an uncounted feature that a client asks for simultaneously. */
+/** The most seats of an uncounted feature that a client asks for in one request. */
 const uncountedSeats = 4;
 
 /** The count that clients' requests are based on: a feature's seats without its overdraft. */

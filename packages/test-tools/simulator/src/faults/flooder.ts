@@ -8,7 +8,7 @@ export interface FloodOptions {
   readonly say: (runtime: Runtime) => string;
   /** Messages in each burst, on each connection. */
   readonly messages: number;
-  /** Connections open simultaneously. Default 1. */
+  /** The number of concurrent connections. Default 1. */
   readonly connections?: number;
   /** Whether each connection is closed after its first burst, and another one opened. Default: connections are kept. */
   readonly isFleeting?: boolean;

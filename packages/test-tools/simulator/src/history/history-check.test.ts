@@ -81,7 +81,7 @@ describe('a history is rejected if', () => {
     expect(script().ask(1, { count: 2 }).taken('g1').granted(1, 'g1', { count: 2 }).verdict).toMatch(/^I5: a got 1 of/);
   });
 
-  it('several features simultaneously come with several entries (I5)', () => {
+  it('several features in one checkout come with several entries (I5)', () => {
     const pair = (entry: number): string =>
       script()
         .ask(1, { together: 1 })

@@ -2,7 +2,7 @@ import type { Access } from '@lic/core/internal';
 
 /** A request that an administrator has sent. */
 export interface Change {
-  /** The true time of its answer. It is at infinity until then, and permanently if the database may lose the change. */
+  /** The true time of its answer. It is at infinity until then, and stays there if the database may lose the change. */
   sureMs: number;
 }
 

@@ -241,7 +241,7 @@ describe('the budget', () => {
     return () => programs.flatMap((program, at) => (desk.featuresOf(program).length > 0 ? [at + 1] : []));
   }
 
-  it('is four sessions of a small pool simultaneously, for each pool', async () => {
+  it('is four simultaneous sessions of a small pool, for each pool', async () => {
     const desk = await Desk.start([compare(), compare({ name: 'mesh' })]);
     await desk.crashed(1, ['mesh']);
     await desk.crashed(2);

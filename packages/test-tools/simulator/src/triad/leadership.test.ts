@@ -298,7 +298,7 @@ describe('a clock alarm', () => {
   });
 });
 
-describe('a leap of all clocks simultaneously', () => {
+describe('a simultaneous leap of all clocks', () => {
   it('raises no alarm and moves no leadership, whenever the servers have last exchanged their clocks', {
     tags: 'slow',
   }, async () => {

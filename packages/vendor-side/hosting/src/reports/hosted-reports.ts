@@ -145,7 +145,7 @@ export class HostedReports {
 
   async #makeRoom(mirror: RecordMirror, bytes: number): Promise<void> {
     const { copyBytesMax, processesMax, directoriesMax } = this.#limits;
-    // With this share, the records of all reports that run fit simultaneously.
+    // With this share, the records of all running reports fit together.
     const shareBytes = copyBytesMax / processesMax;
     if (bytes > shareBytes) {
       const message = `The usage record is larger than ${Math.floor(shareBytes / 1024 ** 2)} MiB, which is too large for a hosted server to summarize. Download it with \`lic report export\`, and run \`lic report\` on the files.`;

@@ -109,7 +109,7 @@ describe('desktops', () => {
     await expect(signed('m2', 'c3', 'd1')).rejects.toMatchObject({ code: 'NO_PLACES' });
   });
 
-  it('twenty machines simultaneously get three places, and refreshes write nothing', async () => {
+  it('twenty machines that activate simultaneously get three places, and refreshes write nothing', async () => {
     await using shop = await salesOffice({ machines: 3 });
     const results = await Promise.allSettled(Array.from({ length: 20 }, (_, at) => shop.activate(`pc${at}`)));
     const records = results.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));

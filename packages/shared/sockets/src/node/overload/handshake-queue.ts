@@ -14,7 +14,7 @@ export interface HandshakeQueueOptions {
   /** How long an accepted connection may be silent before its handshake. */
   readonly silentMsMax: number;
   /**
-   * Accepts connections that don't begin with a TLS handshake, with all that was read. Absent: their handshakes fail.
+   * Receives connections that don't begin with a TLS handshake, with all that was read. Absent: their handshakes fail.
    */
   readonly takePlain?: (socket: Socket) => void;
   /** Called before the handshake of a connection begins. */

@@ -45,7 +45,7 @@ export class Computer<Program extends Running> {
   borrowed: Seat | undefined;
   /** The times in which it sleeps, or has no working network. */
   readonly away: Period;
-  /** For how long its monotonic clock has been stalled. */
+  /** For how long its monotonic clock has been stopped. */
   stoppedMs = 0;
   /** Counts its programs, to name them. */
   starts = 0;

@@ -70,7 +70,7 @@ function defaultSource(sources: readonly Source[]): Source | undefined {
 
 /**
  * Computes a pool's `supportedUntil`. Rented seats need only the releases until they end, so they don't lift the limit
- * of permanent ones permanently.
+ * of permanent ones forever.
  */
 function releaseLimit(sources: readonly Source[], { graceDays = 0 }: ProductFeature) {
   if (sources.every(({ feature }) => feature.supportedUntil === undefined)) return {};
