@@ -42,8 +42,10 @@ export async function loadBuild(directory: string): Promise<Build> {
   if (!existsSync(ledgerScript)) throw new Error(`${directory} is not a built checkout: run "npm run build" there`);
   const load = (name: string, file?: string): Promise<Build> => import(builtModule(directory, name, file));
   const { createClient, connectTo } = await load('client');
-  // A name may be public in one checkout, and internal in another.
-  const { createLedger, encodeCommand } = { ...(await load('core')), ...(await load('core', 'internal')) };
+  // In older checkouts the ledger has no entry point of its own, and its names are either public or internal.
+  const { createLedger, encodeCommand } = existsSync(new URL(builtModule(directory, 'core', 'ledger/index')))
+    ? await load('core', 'ledger/index')
+    : { ...(await load('core')), ...(await load('core', 'internal')) };
   return {
     command: join(server, 'bin/lic.js'),
     ledgerScript,
