@@ -82,3 +82,15 @@ it.each([undefined, 'solve'])(
     });
   },
 );
+
+it('keeps a group whose name has a line break', async () => {
+  const story = new Story()
+    .license(0, { name: 'cad', count: 1 })
+    .add(0, 'policy', { text: 'policy: 1\ngroups: { "civil\\nworks": [ann] }' })
+    .hold([1, 2], 'ann', 'cad')
+    .hold([30, 31], 'ann', 'cad');
+  const pathOf = await temporaryDirectory();
+  await story.write(pathOf);
+  const { groups } = await directoryReader(pathOf()).summary({ nowMs: msAt(40), feature: 'cad' });
+  expect(groups).toMatchObject([{ group: 'civil\nworks', grants: 2 }]);
+});
