@@ -71,7 +71,7 @@ export async function recordOfKey(
     hosted: true,
     forAdministration: true,
   };
-  const answer = await postToVendor({ url, path: '/v1/activate', body, proxy, retries: {} });
+  const answer = await postToVendor({ url, path: '/v1/activate', body, proxy, repeats: {} });
   const record = parseHostedRecord(answer);
   if (record === undefined)
     throw new LicError('LICENSE_KEY_WRONG_KIND', 'This license key is not valid for vendor-hosted seats.');

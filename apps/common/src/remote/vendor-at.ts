@@ -12,9 +12,9 @@ const vendorSchema = z.object({ vendor: z.string(), vendorKeys: z.array(z.string
 export async function vendorAt(
   url: string,
   proxy: VendorProxy | undefined,
-  retries: { readonly afterRefusedConnection?: boolean } = {},
+  repeats: { readonly afterRefusedConnection?: boolean } = {},
 ): Promise<z.infer<typeof vendorSchema>> {
-  const answer = await postToVendor({ url, path: '/v1/vendor', body: {}, proxy, retries });
+  const answer = await postToVendor({ url, path: '/v1/vendor', body: {}, proxy, repeats });
   try {
     return vendorSchema.parse(JSON.parse(answer));
   } catch {

@@ -43,8 +43,8 @@ export function callVendor<Call extends ServerCall>(
 ): Promise<ServerAnswer<Call>> {
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED'];
   // Every call may be repeated, but pulls have pauses of their own.
-  const retries = call === 'pull' ? undefined : {};
-  return post(route, { path: serverCalls[call].path, body, codes, retries }, (text) => answerIn(call, text));
+  const repeats = call === 'pull' ? undefined : {};
+  return post(route, { path: serverCalls[call].path, body, codes, repeats }, (text) => answerIn(call, text));
 }
 
 /** As {@link callVendor}, for a move out of hosted seats. */
@@ -57,7 +57,7 @@ export function callForMove<Call extends MoveCall>(
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', 'NOT_FOUND', 'FORBIDDEN', 'MOVE_SIGNED'];
   return post(
     route,
-    { path, body, codes, retries: {} },
+    { path, body, codes, repeats: {} },
     (text) => parsed(answer, text) as MoveAnswer<Call> | undefined,
   );
 }
@@ -67,7 +67,7 @@ const saleOfAnyRelease = z.object({ vendor: z.string(), nowMs: z.number() });
 
 async function post<Answer>(
   { url, proxy, isSiteProxy, onProxy }: VendorRoute,
-  request: Pick<Parameters<typeof postToVendor>[0], 'path' | 'body' | 'codes' | 'retries'>,
+  request: Pick<Parameters<typeof postToVendor>[0], 'path' | 'body' | 'codes' | 'repeats'>,
   read: (text: string) => Answer | undefined,
 ): Promise<Answer> {
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };

@@ -83,10 +83,10 @@ export class Activations implements ActivationCalls {
         this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, { keepAlive, limits: limitsFor(cause) }),
       // A call that waits for the answer keeps the process alive.
       postKey: (key, purpose) => {
-        const retries = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
+        const repeats = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
         return this.#post('/v1/activate', this.#request(key), {
           keepAlive: false,
-          retries,
+          repeats,
           limits: limitsFor(purpose),
         });
       },
@@ -255,10 +255,10 @@ export class Activations implements ActivationCalls {
 
   /** Posts a request that nothing else can replace, and so repeats it. */
   #postForUser(path: string, body: object): Promise<string> {
-    return this.#post(path, body, { retries: { withinMs: this.#parts.controlWaitMs } });
+    return this.#post(path, body, { repeats: { withinMs: this.#parts.controlWaitMs } });
   }
 
-  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'retries' | 'limits'>): Promise<string> {
+  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'repeats' | 'limits'>): Promise<string> {
     const { url, proxy, runtime } = this.#parts;
     return postToVendor({ url, path, body, proxy, runtime, ...how, signal: this.#closing.signal });
   }

@@ -50,7 +50,7 @@ async function service(answers: Answer[]) {
     return world.run({ forMs: ms + 1 });
   };
   const { port } = server.address() as AddressInfo;
-  const request = { url: `http://127.0.0.1:${port}`, path: '/v1/activate', body: {}, runtime, retries: {} };
+  const request = { url: `http://127.0.0.1:${port}`, path: '/v1/activate', body: {}, runtime, repeats: {} };
   const ask = (more: Partial<VendorRequest> = {}) => {
     isPauseNext = false;
     return post({ ...request, ...more });
@@ -85,7 +85,7 @@ test.for<[string, Answer, string]>([
 
 test('neither a timeout nor a request without the option is repeated', async () => {
   const { ask } = await service([status(502), () => {}]);
-  await expect(ask({ retries: undefined })).rejects.toThrow('status 502');
+  await expect(ask({ repeats: undefined })).rejects.toThrow('status 502');
   const limits = { requestMsMax: 1, answerBytesMax: 100 };
   await expect(ask({ limits, runtime: platformRuntime })).rejects.toThrow('no response within');
 });
@@ -107,7 +107,7 @@ test('a refused connection is repeated only on request', async () => {
   await once(server.close(), 'close');
   await expect(ask()).rejects.toThrow('ECONNREFUSED');
   expect(pauses).toEqual([]);
-  await expect(ask({ retries: { withinMs: 1000, afterRefusedConnection: true } })).rejects.toThrow('ECONNREFUSED');
+  await expect(ask({ repeats: { withinMs: 1000, afterRefusedConnection: true } })).rejects.toThrow('ECONNREFUSED');
   expect(pauses).toHaveLength(2);
 });
 
@@ -152,7 +152,7 @@ test.runIf(process.platform === 'linux')("every address of the service's name is
     process.nextTick(found, null, addresses);
   });
   onTestFinished(() => lookup.mockRestore());
-  expect(await ask({ url: `http://localhost:${port}`, retries: undefined })).toBe('record');
+  expect(await ask({ url: `http://localhost:${port}`, repeats: undefined })).toBe('record');
   expect(lookup).toHaveBeenCalled();
 });
 
@@ -175,6 +175,6 @@ test.runIf(process.platform === 'linux')(
       });
     });
     onTestFinished(() => lookup.mockRestore());
-    expect(await ask({ url: `http://localhost:${port}`, retries: undefined, runtime: platformRuntime })).toBe('record');
+    expect(await ask({ url: `http://localhost:${port}`, repeats: undefined, runtime: platformRuntime })).toBe('record');
   },
 );

@@ -37,14 +37,14 @@ export async function withRetries(
   runtime: Runtime,
   attempt: () => Promise<Outcome>,
 ): Promise<string> {
-  const { retries, signal, keepAlive } = request;
-  const withinMs = retries?.withinMs ?? defaultTiming.controlWaitMs;
-  using stopwatch = retries && new Stopwatch(runtime);
+  const { repeats, signal, keepAlive } = request;
+  const withinMs = repeats?.withinMs ?? defaultTiming.controlWaitMs;
+  using stopwatch = repeats && new Stopwatch(runtime);
   for (let baseMs: number = backoffMs.min; ; baseMs = backoffAfter(baseMs, backoffMs)) {
     const outcome = await attempt();
     if ('text' in outcome) return outcome.text;
     const { error, failure } = outcome;
-    if (stopwatch === undefined || !mayRetry(failure, retries)) throw error;
+    if (stopwatch === undefined || !mayRetry(failure, repeats)) throw error;
     // The jobs of one pipeline should not all ask again at the same moment.
     const [byte = 0] = runtime.random(1);
     const waitMs = Math.max(baseMs + (baseMs / 4) * (byte / 256), failure.kind === 'busy' ? failure.retryAfterMs : 0);
@@ -54,7 +54,7 @@ export async function withRetries(
   }
 }
 
-function mayRetry({ kind }: FailureKind, retries: VendorRequest['retries']): boolean {
-  if (retries === undefined || kind === 'permanent') return false;
-  return kind !== 'refusedConnection' || retries.afterRefusedConnection === true;
+function mayRetry({ kind }: FailureKind, repeats: VendorRequest['repeats']): boolean {
+  if (repeats === undefined || kind === 'permanent') return false;
+  return kind !== 'refusedConnection' || repeats.afterRefusedConnection === true;
 }

@@ -35,7 +35,7 @@ export interface VendorRequest {
   /** The longest wait and the largest answer. Default: those of docs/reference/activation.md. */
   readonly limits?: { readonly requestMsMax: number; readonly answerBytesMax: number } | undefined;
   /** If set, the request is repeated after the status 429, 502, 503 or 504, and after a broken connection. */
-  readonly retries?:
+  readonly repeats?:
     | {
         /** For how long after the first request a repeat may begin. Default 10 s. */
         readonly withinMs?: number | undefined;
