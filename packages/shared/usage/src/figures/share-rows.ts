@@ -60,9 +60,13 @@ class Shares {
       for (const host of hostsOf(use)) own.addName(host);
       return;
     }
-    const payers = by === 'projects' ? [person.project] : group === undefined ? payersOf(person) : [group];
+    if (by === 'projects') {
+      entryOf(this.projects, person.project, newShare).add(use, part).addName(person.user);
+      return;
+    }
+    const payers = group === undefined ? payersOf(person) : [group];
     for (const payer of payers)
-      entryOf(this[by], payer, newShare)
+      entryOf(this.groups, payer, newShare)
         .add(use, part / payers.length)
         .addName(person.user);
   }

@@ -282,6 +282,7 @@ it.each([
   ['grants?sort=user&after=0-1', 400, 'use "offset"', undefined],
   ['grants?offset=x', 400, '"offset"', undefined],
   ['grants?owner=ann', 400, 'unknown parameter', undefined],
+  ['usage?lists=feature', 400, 'Parameter "lists"', undefined],
   ['usage?zone=Mars', 400, 'not a time zone', undefined],
   ['usage?from=2026-02-30', 400, 'expected a date', undefined],
   ['usage?from=2026-02-03&to=2026-02-01', 400, 'is earlier than the start', undefined],

@@ -67,7 +67,8 @@ export class ModelMeters extends ModelBorrows {
 
   #use(id: string, pool: ModelPool, count: number): void {
     const { key, name: feature, version } = pool;
-    const [counter, licensed] = [counterOf(pool, this.timeMs), countOf(activeParts(pool, this.timeMs))];
+    const counter = counterOf(pool, this.timeMs);
+    const licensed = countOf(activeParts(pool, this.timeMs));
     const used = this.usedOf(pool) + count;
     const resetsAtMs = endOf(pool, this.timeMs);
     const view: ConsumptionView = {

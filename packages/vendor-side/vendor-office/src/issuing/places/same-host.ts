@@ -17,7 +17,8 @@ export const isSameHost = (
   machine: { readonly hostId: string; readonly cardsVary?: boolean | undefined },
 ): boolean => {
   const lead = (kind: HostFactKind): number => {
-    const [named, known] = [partsOf(hostId, kind), partsOf(machine.hostId, kind)];
+    const named = partsOf(hostId, kind);
+    const known = partsOf(machine.hostId, kind);
     if (named.length === 0 || known.length === 0) return 0;
     if (named.some((part) => known.includes(part))) return 1;
     return kind === 'cards' && machine.cardsVary === true ? 0 : -1;
