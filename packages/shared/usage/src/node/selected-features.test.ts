@@ -94,3 +94,22 @@ it('keeps a group whose name has a line break', async () => {
   const { groups } = await directoryReader(pathOf()).summary({ nowMs: msAt(40), feature: 'cad' });
   expect(groups).toMatchObject([{ group: 'civil\nworks', grants: 2 }]);
 });
+
+const cad = { name: 'cad', count: 1 };
+const view = { name: 'view', count: 1 };
+
+it.each([
+  ['a license that drops it', new Story().license(0, cad, view).hold([1, 2], 'ann', 'cad').license(3, view)],
+  [
+    'a wait for it that another feature ends',
+    new Story()
+      .license(0, cad, view)
+      .add(1, 'queued', { place: 'q1', feature: 'cad', count: 1, user: 'bob', host: 'desk' })
+      .hold([2, 3], 'bob', 'view', { place: 'q1' }),
+  ],
+])('counts one feature with %s', async (_, story) => {
+  const pathOf = await temporaryDirectory();
+  await story.write(pathOf);
+  const query = { nowMs: msAt(10), feature: 'cad' };
+  expect(await directoryReader(pathOf()).summary(query)).toEqual(singlePass(story.records, query));
+});
