@@ -10,7 +10,7 @@ import { Load, type LoadOptions } from './load.ts';
 
 const seatsEach = 5;
 const spare = 3;
-/** Longer than the reclaim timeout of a session at the lease below, ms. */
+/** Longer than the reclaim timeout of a session without grants, at the servers' lease below, ms. */
 const holdMs = 90_000;
 
 /** Half of the clients come over TCP, half over WebSocket. */
@@ -40,7 +40,8 @@ async function expectSeatsHeld(clientCount: number, loadOptions?: LoadOptions): 
   const held = clientCount * seatsEach;
   await using triad = await TriadUnderTest.start(
     [
-      { name: 'compare', version: '12.0', count: held + spare },
+      // An outage lasts as long as the servers take to start, which a busy machine must not stretch beyond the lease.
+      { name: 'compare', version: '12.0', count: held + spare, leaseSeconds: timeout / 1_000 },
       { name: 'merge', version: '12.0', count: clientCount },
     ],
     // The leader that is left alone steps down after an election timeout.
