@@ -24,6 +24,12 @@ const endToEnd = [
 ];
 const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
+/**
+ * These run dozens of processes at a time. Beside them another test would get a tenth of a CPU, and its servers would
+ * take longer to start than a lease lasts.
+ */
+const conformance = ['labs/conformance/src/**/*.{ci,long}.test.ts'];
+
 /** These run compilers or install the repository. */
 const installations = [
   'labs/e2e/src/{installed,operations}/*.long.test.ts',
@@ -123,10 +129,11 @@ export default defineConfig({
     projects: isShort
       ? [group('short', 0, availableParallelism(), ['**/*.test.ts'], [])]
       : [
-          group('installations', 0, workers, installations, floods, registryCertificates),
-          group('end-to-end', 0, workers, endToEndFiles, [...installations, ...floods]),
-          group('unit', 0, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
-          group('floods', 1, 1, floods, []),
+          group('conformance', 0, workers, conformance, []),
+          group('installations', 1, workers, installations, floods, registryCertificates),
+          group('end-to-end', 1, workers, endToEndFiles, [...conformance, ...installations, ...floods]),
+          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
+          group('floods', 2, 1, floods, []),
         ],
     coverage: { provider: 'v8', include: ['packages/**/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
   },

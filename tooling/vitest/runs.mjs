@@ -88,8 +88,11 @@ const shippedNode = {
 const missingNewerEtcd = () =>
   existsSync(newerEtcd.prefix) ? '' : 'needs etcd 3.5: node tooling/ci/tools.mjs etcd, on Debian';
 
-/** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
-const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests(), ...commandTests], { env });
+/** The long tests of some projects of `vitest.config.ts`. @param {string[]} names @returns {Run['parts'][string]} */
+const longProjects =
+  (...names) =>
+  (env) =>
+    runVitest([...names.map((name) => `--project=${name}`), ...longTests(), ...commandTests], { env });
 
 /** @type {Run} */
 export const ciRun = {
@@ -110,11 +113,11 @@ export const longRun = {
   parts: {
     installations: async (env) => {
       await prebuildOpenssl();
-      return longProject('installations')(env);
+      return longProjects('installations')(env);
     },
-    'end-to-end': longProject('end-to-end'),
-    searches: longProject('unit'),
-    floods: longProject('floods'),
+    'end-to-end': longProjects('conformance', 'end-to-end'),
+    searches: longProjects('unit'),
+    floods: longProjects('floods'),
     // CI runs the slow tests only on the newest Node.
     short: () => runVitest([]),
     'newest-node': (env) => runOnNode(`Node ${newestNodeMajor}`, shippedNode, longTestsOnNewestNode, env),
