@@ -24,12 +24,14 @@ export interface SharedRestoreOptions extends Omit<RestoreOptions, 'store' | 'en
 export async function restoreSharedLog(options: SharedRestoreOptions): Promise<Restored> {
   const { runtime, ledger, license, seed } = options;
   const added = [...install(ledger, license)];
-  const { ledgerVersion, licenseTimeMs } = ledger.summary();
+  const { ledgerVersion, licenseTimeMs, isYielding } = ledger.summary();
   // An earlier version would count the step as use, so it is left to the servers, which raise the version first.
   const takesSteps = ledgerVersion >= timeStepsVersion;
   const at = takesSteps ? Math.max(licenseTimeMs, Math.floor(runtime.now())) : licenseTimeMs;
   if (takesSteps) added.push(...applyTo(ledger, { kind: 'clock', at, ranMs: 0, step: 'accepted' }));
   added.push(...applyTo(ledger, { kind: 'recover', at }));
+  // Before ledger version 16, every recovery ends the yielding.
+  if (isYielding) added.push(...applyTo(ledger, { kind: 'yield', at, on: true }));
   const setAside = await writeUsage(options, added);
 
   const members = license.license.servers.map(({ key }) => ({ id: key, incarnation: sharedIncarnation }));
