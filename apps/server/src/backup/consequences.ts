@@ -18,7 +18,7 @@ export function consequencesOf(
   { license: { license, hash }, wantedSettings }: Pick<RestorePlan, 'license' | 'wantedSettings'>,
   nowMs: number,
 ): readonly string[] {
-  const { licenseHash, licenseTimeMs } = ledger.summary();
+  const { licenseHash, licenseTimeMs, isYielding } = ledger.summary();
   const has = (term: 'borrow' | 'metered' | 'named'): boolean =>
     license.features.some((feature) => feature[term] !== undefined);
   const keysBefore = new Set(ledger.license()?.servers.map(({ key }) => key));
@@ -28,8 +28,11 @@ export function consequencesOf(
   const { earlier, othersInMs } = ledger.openingTimesAfterRecovery(wantedSettings);
   const hold = hash === licenseHash ? `${Math.ceil(othersInMs / 1000)} s` : 'one maximum reclaim timeout';
   const sooner = earlier.length > 0 ? ', or sooner for features with shorter leases' : '';
+  const start = isYielding ? 'that command' : 'startup';
   return [
-    `Seats granted since the backup may still be in use, so checkouts resume ${hold} after startup${sooner}. Clients that hold those seats are notified that they have lost them.`,
+    isYielding &&
+      'The backup is from servers that denied checkouts because another instance was granting seats. The restored server denies them too. Once that instance is gone, run `lic recover --other-gone`.',
+    `Seats granted since the backup may still be in use, so checkouts resume ${hold} after ${start}${sooner}. Clients that hold those seats are notified that they have lost them.`,
     has('borrow') && `Seats borrowed since the backup stay usable, but ${laterBorrows}.`,
     has('borrow') &&
       'Seats that were returned after the backup was taken count as borrowed again, until the borrow expires or an operator returns them.',
