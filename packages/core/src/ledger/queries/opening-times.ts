@@ -5,7 +5,14 @@ import { isWaitingToOpen, waitMsOf } from '../pools/closed-pools.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { OpeningWait } from '../state/opening-wait.ts';
 import type { Feature } from '../state/records.ts';
-import { prolongedWait, shortensSingleWait, singleWait, waitFromNow, waitShortfallMs } from '../terms/begin-wait.ts';
+import {
+  prolongedWait,
+  shortensNextWait,
+  shortensSingleWait,
+  singleWait,
+  waitFromNow,
+  waitShortfallMs,
+} from '../terms/begin-wait.ts';
 
 /** When the features open for checkouts, in ms from now. */
 export interface OpeningTimes {
@@ -31,6 +38,8 @@ export interface OpeningViews {
   closedForMs(feature: string, waitedMs: number): number;
   /** Whether this license would shorten a wait, as it can before ledger version 15. */
   shortensSingleWait(license: License): boolean;
+  /** Whether this license would shorten a wait that has not begun yet, for any feature. O(pools). */
+  shortensNextWait(license: License): boolean;
 }
 
 /** Implements {@link OpeningViews}. */
@@ -44,6 +53,7 @@ export function openingViews(stateOf: () => LedgerState): OpeningViews {
     waitShortfallMs: (settings) => waitShortfallMs(stateOf(), running(), settings),
     closedForMs: (name, waitedMs) => closedForMs(stateOf().features.get(name), { ...running(), waitedMs }),
     shortensSingleWait: (license) => shortensSingleWait(stateOf(), license),
+    shortensNextWait: (license) => shortensNextWait(stateOf(), license),
   };
 }
 

@@ -183,6 +183,29 @@ it('says that only a shorter longest lease would shorten a single wait', () => {
   expect(shortens(frozenWaitVersion, 3_599)).toBe(false);
 });
 
+describe('a license shortens the next wait', () => {
+  const shortens = ({ ledger }: LedgerFixture, ...features: TestFeature[]): boolean =>
+    ledger.shortensNextWait(parseLicense(licenseText(features)));
+  const leased = (feature: TestFeature, leaseSeconds: number): TestFeature => ({ ...feature, leaseSeconds });
+
+  it.each<[string, boolean, TestFeature[]]>([
+    ['with other counts and a longer lease', false, [{ ...quick, count: 1 }, leased(slow, 3_601)]],
+    ['with a shorter lease that is not the longest', true, [leased(quick, 59), slow]],
+    ['with a shorter lease for a new version only', false, [quick, slow, { ...leased(slow, 10), version: '2.0' }]],
+    ['without a feature whose lease another one has', false, [leased(quick, 3_600)]],
+    ['without the feature that has the longest lease', true, [quick]],
+  ])('%s: %s', (_, expected, features) => {
+    expect(shortens(new LedgerFixture([quick, slow]), ...features)).toBe(expected);
+  });
+
+  it('if it takes a feature off the default lease, which was longer under the earlier settings', () => {
+    const fixture = new LedgerFixture([quick]);
+    expect(shortens(fixture, leased({ name: 'other', count: 1 }, 10))).toBe(false);
+    fixture.run({ kind: 'configure', settings: { ...fixture.ledger.summary().settings!, leaseMs: 30_000 } });
+    expect([shortens(fixture, leased(quick, 30)), shortens(fixture, quick)]).toEqual([true, false]);
+  });
+});
+
 describe('the opening times', () => {
   it('are the same before a recovery as after it', () => {
     const fixture = new LedgerFixture([quick, slow, { name: 'merge', count: 1 }]);

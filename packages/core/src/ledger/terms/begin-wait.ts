@@ -89,3 +89,19 @@ export function shortensSingleWait({ version, settings, leases }: LedgerState, l
   );
   return longestLeaseMs < leases.longestLeaseMs;
 }
+
+/**
+ * Whether this license would shorten the wait of a pool's name, if the wait began only after it was loaded. A name that
+ * the license drops gets the longest wait.
+ */
+export function shortensNextWait({ licensed, settings, earlierSettings }: LedgerState, license: License): boolean {
+  const next = unpackFeatures(license.features);
+  const shortensUnder = (under: LedgerSettings): boolean => {
+    const nextLeaseMs = new Map<string, number>();
+    for (const feature of next)
+      nextLeaseMs.set(feature.name, Math.max(leaseOf(feature, under), nextLeaseMs.get(feature.name) ?? 0));
+    const longestMs = Math.max(leaseOf({}, under), ...nextLeaseMs.values());
+    return licensed.some((pool) => leaseOf(pool, under) > (nextLeaseMs.get(pool.featureName) ?? longestMs));
+  };
+  return [settings, earlierSettings?.longest].some((under) => under && shortensUnder(under));
+}

@@ -7,7 +7,7 @@ import * as z from 'zod';
 import type { VerifiedLicense } from '../../cluster/license/license-service.ts';
 import { licensesOf } from '../../cluster/license/licenses-of.ts';
 import { previewReload } from '../../cluster/license/reload-preview.ts';
-import { shortenedWait } from '../../cluster/license/shortened-wait.ts';
+import { shortenedWait, shortenedWaitForRival } from '../../cluster/license/shortened-wait.ts';
 import { compareTimelines } from '../../cluster/license/timeline-change.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
@@ -101,6 +101,7 @@ async function carryOut(
   const refusal = ledger.installRefusal(install);
   if (refusal !== null) throw refusalError(refusal);
   if (!ledger.summary().isOpen && ledger.shortensSingleWait(next.license)) throw shortenedWait();
+  if (ledger.summary().isYielding && ledger.shortensNextWait(next.license)) throw shortenedWaitForRival();
   const ofPolicy = await policyEffects(context, next.license.features, licenseTimeMs(context));
   if (request.dryRun === true)
     return {

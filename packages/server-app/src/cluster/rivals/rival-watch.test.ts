@@ -108,7 +108,7 @@ describe('an instance that has lost a meeting', () => {
     void watch.lead();
     await meet('lost');
     await pass(goneMs);
-    expect(notices()).toEqual([expect.stringContaining('Until the upgrade is finalized')]);
+    expect(notices()).toEqual([expect.stringContaining('also necessary after a rejoin')]);
   });
 });
 

@@ -38,7 +38,7 @@ export const rivalLimits = {
 
 const yieldingText = 'This instance denies new checkouts, but keeps its existing grants and data.';
 const confirmationText = 'Once the other instance is gone, run `lic recover --other-gone` on this one.';
-const heldUpgradeText = 'Until the upgrade is finalized, that is also necessary after a rejoin.';
+const heldUpgradeText = 'That is also necessary after a rejoin, because the upgrade is not final.';
 
 /**
  * Reacts to meetings with other instances of the license (guarantee M9 One instance grants): makes
@@ -172,7 +172,8 @@ export class RivalWatch {
     const served = `This license is also served by ${names}, with different data.`;
     if (!this.isYielding) return names === '' ? undefined : `${served} Only this instance grants seats.`;
     const { rivals, ledgerVersion } = ledger.summary();
-    const recorded = rivals.map(({ server }) => roster.nameOf(server)).sort();
+    // The name of a replaced server now belongs to its successor.
+    const recorded = rivals.flatMap(({ server }) => (roster.isServer(server) ? roster.nameOf(server) : [])).sort();
     const where = recorded.length === 0 ? '' : ` on ${recorded.join(' and ')}`;
     const cause = names === '' ? `Another instance was granting seats under this license${where}.` : served;
     // The advice has the steps while the rival is there, and the confirmation would be refused.

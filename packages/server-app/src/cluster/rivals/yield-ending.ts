@@ -7,6 +7,7 @@ import { type RivalWatch, rivalLimits } from './rival-watch.ts';
 export interface YieldEndingParts extends Pick<MemberContext, 'runtime' | 'logger' | 'timing' | 'self'> {
   readonly ledger: Pick<MemberContext['ledger'], 'summary'>;
   readonly consensus: Pick<MemberContext['consensus'], 'status'>;
+  readonly roster: Pick<MemberContext['roster'], 'isServer'>;
   readonly rivals: Pick<RivalWatch, 'isLeader' | 'isYielding' | 'hasSeenGranting'>;
   /** Commits the recovery that ends the yielding. Throws unless this server serves sessions. */
   readonly recover: () => Promise<void>;
@@ -57,10 +58,12 @@ export class YieldEnding extends PeriodicTask {
   }
 
   #haveAllJoined(): boolean {
-    const { runtime, ledger, rivals } = this.#parts;
+    const { runtime, ledger, roster, rivals } = this.#parts;
     if (!rivals.isLeader || rivals.hasSeenGranting(runtime.monotonic() - this.#searchMs())) return false;
     const servers = ledger.summary().rivals;
-    return servers.length > 0 && servers.every(({ server, hasRejoined }) => hasRejoined && this.#isAdmitted(server));
+    // A server that was replaced after its rejoin is never admitted again.
+    const isSettled = (server: PeerId): boolean => !roster.isServer(server) || this.#isAdmitted(server);
+    return servers.length > 0 && servers.every(({ server, hasRejoined }) => hasRejoined && isSettled(server));
   }
 
   /** Until a server is admitted, the configuration has no vote for it, or one for its former directory. */

@@ -74,12 +74,15 @@ function ownInstance(parts: TriadSituationParts, { gathered }: Survey): VotingIn
   };
 }
 
-function ownYielding({ ledger, peers }: TriadSituationParts): InstanceSituation['yielding'] {
+function ownYielding({ ledger, peers, roster }: TriadSituationParts): InstanceSituation['yielding'] {
   const { isYielding, rivals } = ledger.summary();
   const haveAllRejoined = rivals.length > 0 && rivals.every(({ hasRejoined }) => hasRejoined);
   if (!isYielding || haveAllRejoined) return undefined;
-  // A rival's key is linked if its server has lost its data, or if the rival is a copy. No rejoin will follow then.
-  const canRejoin = rivals.every(({ server, hasRejoined }) => hasRejoined || !peers.isHeard(server));
+  // No rejoin will follow if a server was replaced, or if its key is in this instance already: the server has lost its
+  // data, this instance was restored on it, or the rival is a copy.
+  const isOutside = (key: PeerId): boolean =>
+    roster.servers.some(({ id }) => id === key) && key !== peers.self && !peers.isHeard(key);
+  const canRejoin = rivals.every(({ server, hasRejoined }) => hasRejoined || isOutside(server));
   return { waitMs: ledger.longestHoldMs(), endsByRejoin: rivals.length > 0 && canRejoin };
 }
 

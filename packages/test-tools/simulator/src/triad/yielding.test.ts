@@ -1,16 +1,13 @@
 import { lastingYieldVersion } from '@lic/core/internal/ledger';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
-import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
-import type { ClusterServer } from '../cluster/cluster-server.ts';
+import { Cluster } from '../cluster/cluster.ts';
 import {
   answers,
   backUp,
   confirmOtherGone,
   openingMs,
   quietMs,
-  recover,
-  recoveredOnThird,
   rejoin,
   restoredThrice,
   rivalNotices,
@@ -19,58 +16,19 @@ import {
   twoSeats,
   writeUsageFiles,
 } from './rivals.test.fixture.ts';
+import {
+  cutOffThird,
+  oldSiteYields,
+  outcomes,
+  recoveredYields,
+  rejoinThird,
+  summaryOf,
+} from './yielding.test.fixture.ts';
 
 const denied = 'OTHER_INSTANCE';
 const command = 'lic recover --other-gone';
 const slow = { tags: 'slow' };
 const unused = { name: 'simulate', version: '1.0', count: 1, leaseSeconds: 86_400 };
-
-const cutOffThird = (cluster: Cluster) => cluster.network.partition(['primary', 'secondary-1'], ['secondary-2']);
-const summaryOf = ({ server }: ClusterServer) => server.inspect().ledger.summary();
-const outcomes = async (cluster: Cluster) => Object.values(await answers(cluster));
-
-/** The first two servers have booted, and yield to the recovered third. */
-async function oldSiteYields(): Promise<Cluster> {
-  const cluster = await recoveredOnThird();
-  await startStale(cluster);
-  await cluster.run(3_000);
-  return cluster;
-}
-
-/** Only the link had failed. The third server was recovered, and yields to the others. */
-async function recoveredYields(
-  options: ClusterOptions,
-  ledgerVersionMax?: number,
-  reloaded?: ClusterOptions['features'],
-): Promise<Cluster> {
-  const cluster = await Cluster.make(options);
-  if (ledgerVersionMax !== undefined)
-    for (const server of cluster.servers) server.ledgerVersions = { min: 1, max: ledgerVersionMax };
-  await cluster.startAll();
-  await cluster.run(2_000);
-  cutOffThird(cluster);
-  await cluster.run(3_000);
-  if (reloaded !== undefined) {
-    // A reload waits for each server that still has a link.
-    await cluster.run(2 * quietMs);
-    const leader = await cluster.leader();
-    const request = {
-      verb: 'reload',
-      license: await cluster.signLicense({ id: 'license-2', features: reloaded }),
-    } as const;
-    expect(await (await cluster.link(leader)).admin(leader.adminToken, request)).toMatchObject({ t: 'adminAnswer' });
-  }
-  await recover(cluster, cluster.server(3));
-  await cluster.run(openingMs);
-  cluster.network.heal();
-  await cluster.until('the third server to yield', () => summaryOf(cluster.server(3)).isYielding);
-  return cluster;
-}
-
-async function rejoinThird(cluster: Cluster, rank: number): Promise<void> {
-  expect(await rejoin(cluster, rank, 3)).toMatchObject({ t: 'adminAnswer' });
-  await cluster.run(quietMs);
-}
 
 describe('an instance that yields stays closed', () => {
   it('after the link has failed, through restarts, elections and recoveries', { tags: 'guarantee' }, async () => {
@@ -195,7 +153,7 @@ describe('the last rejoin ends the yielding', () => {
     await (await cluster.link(leader)).admin(leader.adminToken, { verb: 'rollbackAccept' });
     await cluster.run(quietMs);
     expect(await outcomes(cluster)).toEqual([denied]);
-    const text = expect.stringContaining('Until the upgrade is finalized');
+    const text = expect.stringContaining('also necessary after a rejoin');
     expect(await rivalNotices(cluster, leader)).toMatchObject([{ text, advice: expect.stringContaining(command) }]);
     expect(await confirmOtherGone(cluster, leader)).toMatchObject({ t: 'adminAnswer' });
     expect(await outcomes(cluster)).toEqual(['NOT_OPEN_YET']);
