@@ -1,3 +1,4 @@
+import childProcess from 'node:child_process';
 import fileSystem, { mkdir, writeFile } from 'node:fs/promises';
 import { syncBuiltinESMExports } from 'node:module';
 import { dirname } from 'node:path';
@@ -48,4 +49,18 @@ it.each([
   expect(findings.filter((finding) => finding.level !== 'ok')).toEqual([
     { level, key: 'data', code: 'EACCES', text: expect.stringContaining(`can't ${verb} ${denied}.`) },
   ]);
+});
+
+it.runIf(process.platform === 'linux')('fails without the program flock, as the start would', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const { spawnSync } = childProcess;
+  // lic always searches /usr/bin, so a changed PATH would not hide the program.
+  const spy = vi.spyOn(childProcess, 'spawnSync').mockImplementation(() => spawnSync(directory.at('flock')));
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    spy.mockRestore();
+    syncBuiltinESMExports();
+  });
+  const checked = checkData(parseServerConfig(JSON.stringify(settings), directory.at('config.yaml')));
+  await expect(checked).rejects.toMatchObject({ code: 'LOCK_UNAVAILABLE' });
 });

@@ -10,6 +10,7 @@ import { needsRestricting } from '@lic/common/src/files/restrict-to-owner.ts';
 import { certificatePath } from '@lic/common/src/keys/certificate.ts';
 import { readUsageFileName } from '@lic/core/internal';
 import { errorCode, LicError } from '@lic/interfaces';
+import { checkLockProgram } from '@lic/runtime/internal/file-lock';
 import { usesOwnCertificate } from '../daemon/live-settings.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 
@@ -18,6 +19,7 @@ const { R_OK, W_OK, X_OK, S_IWOTH } = constants;
 /** Predicts the file errors of a start in the data directory. It opens no file and takes no lock. */
 export async function checkData(config: ServerConfig): Promise<readonly Finding[]> {
   const { data } = config;
+  checkLockProgram(data);
   const found = await statIfPresent(data);
   if (found === undefined) {
     const parent = await nearestDirectory(data);

@@ -25,14 +25,24 @@ import { checkDataVersion } from './check-data-version.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkListening, checkServers } from './check-network.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
+import { checkUpgrade } from './upgrade/check-upgrade.ts';
+
+/** Options of {@link checkServer}. */
+export interface CheckOptions {
+  /** Used in place of the configured license files. */
+  readonly licenseText?: string;
+  /** The file of the configuration. With it, the findings include what the upgrade to this release changes. */
+  readonly path?: string;
+}
 
 /**
  * Checks everything that a configuration refers to, with the permissions of this process. It writes nothing, and the
  * server may be running.
- *
- * @param licenseText Used in place of the configured license files.
  */
-export async function checkServer(config: ServerConfig, licenseText?: string): Promise<readonly Finding[]> {
+export async function checkServer(
+  config: ServerConfig,
+  { licenseText, path }: CheckOptions = {},
+): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
   const attempt = async <Value>(key: string, work: Promise<Value>): Promise<Value | undefined> =>
     work.catch((error: unknown) => void findings.push(failed(key, error)));
@@ -58,15 +68,21 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   const tokenProblem = await whyTokenIsRefused(config.data);
   if (tokenProblem !== undefined) findings.push(warning('data', tokenProblem));
   const log = await attempt('consensus', logOptions(config));
-  if (log !== undefined) findings.push(...(await checkDataVersion(config)));
+  const stored = log && (await checkDataVersion(config));
+  findings.push(...(stored?.findings ?? []));
   await attempt('alerts', readAlerts(config.alerts));
   if (config.signIn !== undefined) await attempt('signIn', readSignIn(config.signIn));
-  await check('directory', checkDirectory(config));
+  const directory = (await attempt('directory', checkDirectory(config))) ?? [];
+  findings.push(...directory);
   await check('tls', checkTls(config));
   findings.push(...(await checkCertificates(config)));
   findings.push(...(await checkListening(config.listen, identity?.publicKey)));
   findings.push(...(await checkFirewall(config.listen)));
   if (license !== undefined) findings.push(...(await checkServers(config, license, { key: identity?.publicKey })));
+  if (path !== undefined && stored !== undefined) {
+    const isDirectoryReadable = directory.some(({ level }) => level === 'ok');
+    findings.push(...(await checkUpgrade({ path, config, isDirectoryReadable }, stored.upgrade)));
+  }
   return findings;
 }
 

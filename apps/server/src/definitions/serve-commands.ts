@@ -9,7 +9,10 @@ export function addServeCommands({ addCommand, runs }: CommandLine): void {
       '--new',
       "allow checkouts immediately on a new server. Use only on the server's first start, and only if no client still holds seats granted by previous servers",
     )
-    .option('--check', 'check the configuration and the version of the data without starting or changing anything')
+    .option(
+      '--check',
+      'check the configuration, the data and the effects of an upgrade without starting or changing anything',
+    )
     .addOption(
       new Option(
         '--reread',

@@ -55,7 +55,7 @@ export async function checkAndWrite(
     throw usageError(`${license} contains a different license. Move it away, or replace it with --force.`);
 
   const parsed = parseServerConfig(yaml, config);
-  const findings = await checkServer({ ...parsed, identity: identityFrom ?? parsed.identity }, licenseText);
+  const findings = await checkServer({ ...parsed, identity: identityFrom ?? parsed.identity }, { licenseText });
   if (!json) printFindings(findings);
   if (hasErrors(findings) && !force) {
     const message = `Nothing was written. ${advice}`;

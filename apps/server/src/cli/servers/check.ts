@@ -23,7 +23,7 @@ export async function check(options: { readonly config: string; readonly json?: 
 }
 
 async function findingsOf(path: string, config: ServerConfig): Promise<readonly Finding[]> {
-  const findings = await checkServer(config);
+  const findings = await checkServer(config, { path });
   const mismatch = findings.find(({ code }) => code === 'HOST_ID_MISMATCH');
   const advice = mismatch && (await otherMachineAdvice(path, config));
   if (advice === undefined) return findings;

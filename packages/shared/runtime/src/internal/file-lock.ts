@@ -1,2 +1,2 @@
 // File locks on Node, for lic's own packages. They may change in any version.
-export { type FileLock, isFileLocked, lockHolder, tryLockFile } from '../node/file-lock.ts';
+export { checkLockProgram, type FileLock, isFileLocked, lockHolder, tryLockFile } from '../node/file-lock.ts';

@@ -75,6 +75,13 @@ export function isFileLocked(path: string): boolean {
   return descriptor === undefined;
 }
 
+/** Throws `LOCK_UNAVAILABLE` if this system lacks the program that would lock `path`. It touches no file. */
+export function checkLockProgram(path: string): void {
+  if (lockingFlag !== undefined) return;
+  const { error } = spawnSync('flock', ['--help'], { stdio: 'ignore', env: flockEnvironment() });
+  if (error !== undefined && !isTransient(error)) throw withoutFlock(path, error);
+}
+
 /** Names the holder of a lock for a message. It is unknown on Windows, where nobody else can read the file. */
 export function lockHolder(path: string): string {
   return attempt(() => holderPattern.exec(readFileSync(path, 'utf8'))?.[0]) ?? 'another process';
@@ -131,15 +138,14 @@ function openExisting(path: string): number {
 
 /** Node has no flock(2). The lock belongs to the open file, so it stays when the program that took it has exited. */
 function flock(descriptor: number, path: string): boolean {
-  const PATH = ['/usr/bin', '/bin', process.env['PATH'] ?? []].flat().join(delimiter);
   const { error, status, signal, stderr } = spawnSync('flock', ['-x', '-n', '3'], {
     stdio: ['ignore', 'ignore', 'pipe', descriptor],
-    env: { PATH },
+    env: flockEnvironment(),
     encoding: 'utf8',
   });
   if (error !== undefined) {
     if (isTransient(error)) throw error;
-    throw unavailable(path, `the program flock can't be started (${errorCode(error)}). Install util-linux.`);
+    throw withoutFlock(path, error);
   }
   // A signal for the whole process group, such as Ctrl-C, also reaches the program.
   if (signal === 'SIGINT' || signal === 'SIGTERM' || signal === 'SIGHUP') return flock(descriptor, path);
@@ -148,6 +154,14 @@ function flock(descriptor: number, path: string): boolean {
   if (status === 1 && stderr === '') return false;
   const reason = stderr.trim() || `flock ended with ${signal ?? status}`;
   throw unavailable(path, `${reason}. Use a file system that supports locks.`);
+}
+
+function flockEnvironment(): NodeJS.ProcessEnv {
+  return { PATH: ['/usr/bin', '/bin', process.env['PATH'] ?? []].flat().join(delimiter) };
+}
+
+function withoutFlock(path: string, error: Error): LicError {
+  return unavailable(path, `the program flock can't be started (${errorCode(error)}). Install util-linux.`);
 }
 
 function unavailable(path: string, reason: string): LicError {
