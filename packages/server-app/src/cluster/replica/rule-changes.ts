@@ -5,6 +5,7 @@ import type { Propose } from './propose.ts';
 const changingKinds: ReadonlySet<LedgerCommand['kind']> = new Set([
   'install',
   'policy',
+  'policyPart',
   'members',
   'raiseVersion',
   'acceptBorrow',
