@@ -120,7 +120,7 @@ function requireHolderFields({ ledger }: VerbContext): void {
   if (ledgerVersion >= holderFieldsVersion) return;
   throw new LicError(
     'LEDGER_VERSION',
-    `A service can name users from ledger version ${holderFieldsVersion} on, but version ${ledgerVersion} is active. Upgrade the servers and finalize the upgrade.`,
+    `A service can name users from ledger version ${holderFieldsVersion} on, but version ${ledgerVersion} is active. Upgrade all servers first.`,
   );
 }
 

@@ -27,6 +27,7 @@ import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
   const policy = await context.policyReviewer.readForCheck(reviewRequest(context, text));
+  assertKnownToLedger(context, policy.document);
   const applied = asApplied(context, policy, text);
   const newGroups = await context.directory.newGroups.read(policy, 'check');
   const preview = await inQuerySlices(context, previewOf(context, applied.document, newGroups));
@@ -41,8 +42,7 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const { ledger, commit, policyReviewer } = context;
   const policy = await policyReviewer.read(reviewRequest(context, text));
   const { document } = policy;
-  const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
-  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${wordedRefusal(tooNew)} Update all servers first.`);
+  assertKnownToLedger(context, document);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');
@@ -58,6 +58,11 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const message = `The policy is now active on all servers, with ${plural(document.rules.length, 'rule')}.`;
   const facts = { rules: document.rules.length, ...preview, revision, ...issues };
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
+}
+
+function assertKnownToLedger({ ledger }: VerbContext, document: PolicyDocument): void {
+  const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
+  if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${wordedRefusal(tooNew)} Update all servers first.`);
 }
 
 function reviewRequest(context: VerbContext, text: string): ReviewRequest {

@@ -36,9 +36,13 @@ export function versionFacts(
   };
 }
 
-/** A refusal that needs a newer ledger version advises an upgrade, which is not enough while this server holds it. */
-export function withHoldAdvice(error: unknown, options: UpgradeHoldParts['options']): unknown {
-  if (options.holdUpgrade !== true || !isLicError(error, 'LEDGER_VERSION')) return error;
-  const message = `${error.message} The upgrade is on hold, so you must also finalize it by removing \`holdUpgrade\`.`;
+/**
+ * A refusal that needs a newer ledger version advises an upgrade, which is not enough while any server holds it. Hosted
+ * servers have no hold of their own.
+ */
+export function withHoldAdvice(error: unknown, options: Pick<ServerOptions, 'holdUpgrade' | 'host'>): unknown {
+  if (options.host !== undefined || !isLicError(error, 'LEDGER_VERSION')) return error;
+  const cause = options.holdUpgrade === true ? 'The upgrade is on hold, so' : 'If the upgrade is on hold,';
+  const message = `${error.message} ${cause} you must also finalize it by removing \`holdUpgrade\`.`;
   return new LicError(error.code, message, { details: error.details, cause: error });
 }

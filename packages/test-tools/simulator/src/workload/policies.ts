@@ -1,3 +1,4 @@
+import { ledgerLimits } from '@lic/core/internal';
 import type { SeededRandom } from '@lic/testkit';
 import { countedSeats, type Feature } from '../cluster/cluster-license.ts';
 import { addressOf, displays, productNames, projects } from './identities.ts';
@@ -45,6 +46,11 @@ export function generatePolicy(random: SeededRandom, features: readonly Feature[
   if (random.chance(shares.every)) drawn.push(...generateRules(random, "'*'", features));
   if (random.chance(shares.unknown)) drawn.push('  compair:', '    idle: 1s');
   return [...lines, ...(drawn.length > 0 ? ['features:', ...drawn] : [])].join('\n');
+}
+
+/** The same rules in a text that is just too long for one command. A comment is the cheapest filler to parse. */
+export function lengthened(policy: string): string {
+  return `${policy}\n#`.padEnd(ledgerLimits.smallPolicyCharsMax + 1, '-');
 }
 
 /** Generates a policy whose rules are for directory groups, with a reservation of each feature. */
