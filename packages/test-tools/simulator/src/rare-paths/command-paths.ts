@@ -13,8 +13,6 @@ const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
   'yield',
   'incident',
   'raiseVersion',
-  // A policy of megabytes would take most of a schedule's time.
-  'policyPart',
   // Only hosted servers propose these, so the searches on hosted seats generate them.
   'userAdd',
   'userRemove',

@@ -55,7 +55,7 @@ export class RulePaths {
     }
     if (command.kind === 'consume' && reply.kind === 'consumed')
       this.#reach(events.some(({ kind }) => kind === 'consumed') ? 'consumed' : 'consumptionRepeated');
-    if (command.kind === 'policy' && reply.kind === 'ok' && model !== undefined && model.held.length > 0) {
+    if (events.some(({ kind }) => kind === 'policyChanged') && model !== undefined && model.held.length > 0) {
       this.#reach('policyBesideGrants');
       if (model.isBeyondLimits()) this.#reach('policyBelowUse');
     }

@@ -6,7 +6,7 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 import type { AccountAction, ActionKind } from '../faults/fault-kinds.ts';
 import { generateFeatures } from '../simulation/plan.ts';
 import { type Attribute, displays, generateUse, identityOf } from './identities.ts';
-import { generatePolicy } from './policies.ts';
+import { generatePolicy, lengthened } from './policies.ts';
 import { withNewVersions } from './terms.ts';
 
 export interface OperatorActionsParts {
@@ -45,6 +45,8 @@ const dryRunShare = 0.15;
 const keyChangeShare = 0.3;
 /** The share of reloads that have new versions. The next reload may go back to the old ones. */
 const newVersionShare = 0.4;
+/** The share of policies that reach the log in parts. It is small, because every later snapshot has the whole text. */
+const longPolicyShare = 0.02;
 /** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
 /** A changed lease is one of these multiples of the first. */
@@ -87,8 +89,10 @@ export class OperatorActions {
         return { verb: 'timeReset', yes: true };
       case 'repair':
         return { verb: 'repair', server: server.name };
-      case 'policy':
-        return { verb: 'policyApply', text: generatePolicy(random, this.#parts.pools()) };
+      case 'policy': {
+        const text = generatePolicy(random, this.#parts.pools());
+        return { verb: 'policyApply', text: random.fork('length').chance(longPolicyShare) ? lengthened(text) : text };
+      }
       case 'ask':
         return this.#ask(details);
       case 'lease':
