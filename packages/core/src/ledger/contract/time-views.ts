@@ -11,6 +11,8 @@ export interface TimeStepsView {
   readonly resets: number;
   /** The earliest time to which a reset may go. Null if there is no step to undo. */
   readonly resetFloorMs: number | null;
+  /** The license time that it would be without the steps since forming, or since the raise. Null if there are none. */
+  readonly withoutStepsMs: number | null;
   /** The steps that the leader may still undo automatically, taken together. */
   readonly provisional: {
     /** License time before the first of them. */

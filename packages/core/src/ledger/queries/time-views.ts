@@ -5,11 +5,14 @@ import { planReset, type ResetRequest } from '../terms/reset-plan.ts';
 
 export function viewTimeSteps({ steps, timeMs }: LedgerState): TimeStepsView {
   const { floorMs } = steps;
+  // The first step stands for the time before the servers knew of any.
+  const recorded = steps.all[1];
   const first = steps.provisional.at(0);
   const last = steps.provisional.at(-1);
   return {
     resets: steps.resets,
     resetFloorMs: floorMs < timeMs ? floorMs : null,
+    withoutStepsMs: recorded === undefined ? null : steps.timeWithout(recorded),
     provisional:
       first === undefined || last === undefined
         ? null

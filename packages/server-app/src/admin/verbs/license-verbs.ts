@@ -1,6 +1,7 @@
-import { addLicenses, type DroppedLicense, joinLicenses, type License, splitLicenses } from '@lic/core';
+import { type DroppedLicense, joinLicenses, type License, splitLicenses } from '@lic/core';
 import { endText, licenseEndMs, licenseFilesMax, licensesInForce } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
+import { addDespiteSteps } from './add-despite-steps.ts';
 import { changeLicenses, licenseTimeMs, type PlannedChange, verifiedBy } from './change-licenses.ts';
 import type { Verb, VerbContext } from './verbs.ts';
 
@@ -32,7 +33,10 @@ export const licenseAdd: Verb<'licenseAdd'> = (context, request) =>
         ledger.superseded([file]).map(({ by }) => ({ license: file, reason: 'superseded' as const, by })),
       );
     const candidates = [...given.keys()].filter((file) => !outdated.some((one) => one.license === file));
-    const { licenses, added, ...addition } = addLicenses([...inForce.keys()], candidates, licenseTimeMs(context));
+    const { licenses, added, ...addition } = addDespiteSteps([...inForce.keys()], candidates, {
+      timeMs: licenseTimeMs(context),
+      withoutStepsMs: ledger.summary().timeSteps.withoutStepsMs,
+    });
     const dropped = [...outdated, ...addition.dropped];
     if (added.length === 0) return nothingToAdd(context, given, dropped);
 

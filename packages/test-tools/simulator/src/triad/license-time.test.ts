@@ -196,6 +196,49 @@ describe('a step', { tags: 'slow' }, () => {
     expect(await shown()).not.toContain('"2028-');
   });
 
+  it.each([
+    ['keeps', {}, granted],
+    ['that conflicts with it drops', { name: 'compare', startsAt: '2027-01-01' }, { t: 'denied' }],
+  ])('has ended a license, and adding another %s it', async (_, feature, answer) => {
+    const site = await Site.start({ servers: 1 });
+    await site.powerCut({ offsetMs: yearsMs });
+    await site.admin({ verb: 'timeAccept' });
+    const features = [{ name: 'merge', version: '12.0', count: 1, ...feature }];
+    const license = await site.cluster.signLicense({ id: 'more', features });
+    expect(await site.admin({ verb: 'licenseAdd', license })).toMatchObject({ result: { changed: true } });
+    site.setClocks(0);
+    await site.admin({ verb: 'timeReset', yes: true });
+    expect(await site.minutesAhead()).toBe(0);
+    expect(await (await site.session()).checkout()).toMatchObject(answer);
+  });
+
+  it('is reset once if the leader dies before it answers, and again in a backup from before', async () => {
+    const site = await Site.start({});
+    const { cluster } = site;
+    site.setClocks(yearsMs);
+    await cluster.run(5_000);
+    await site.admin({ verb: 'timeAccept' });
+    const restore = await backUp(cluster);
+    site.setClocks(0);
+    await cluster.run(5_000);
+    const leader = await cluster.leader();
+    await (await cluster.link(leader)).sendAdmin(leader.adminToken, { verb: 'timeReset', yes: true });
+    await cluster.until('the reset', () => leader.server.inspect().ledger.summary().timeSteps.resets === 1);
+    leader.kill();
+    expect(await site.minutesAhead()).toBe(0);
+    expect(await site.admin({ verb: 'timeReset', yes: true })).toMatchObject({ result: { changed: false } });
+    expect((await site.incidents()).filter((code) => code === 'TIME_RESET')).toHaveLength(1);
+
+    for (const server of cluster.servers) if (server.isUp) server.kill();
+    await restore(leader);
+    await cluster.during(leader.start());
+    await cluster.leader();
+    await cluster.run(5_000);
+    expect(await site.notices()).toEqual(['TIME_BEHIND critical']);
+    expect(await site.admin({ verb: 'timeReset', yes: true })).toMatchObject({ result: { changed: true } });
+    expect(await site.minutesAhead()).toBe(0);
+  });
+
   it('of any size is followed after a restore', async () => {
     const site = await Site.start({ servers: 1 });
     const restore = await backUp(site.cluster);
