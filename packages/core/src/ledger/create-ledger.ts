@@ -175,6 +175,7 @@ export function createLedger(
       rivals: state.rivals,
       ledgerVersion: state.version,
       recoveredAtMs: state.recoveredAtMs === 0 ? null : state.recoveredAtMs,
+      recoveryStampMs: state.recoveredAtMs === 0 ? null : state.recoveredAtMs + state.steps.recoveryShiftMs,
       drained: state.drained.size === 0 ? nobody : [...state.drained].sort(),
       sessions: state.sessions.size,
       grants: state.grants.size + state.lingers.size + state.borrows.size,

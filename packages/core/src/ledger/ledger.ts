@@ -232,6 +232,8 @@ export interface LedgerSummary {
   readonly ledgerVersion: number;
   /** License time of the newest `recover`, or null. */
   readonly recoveredAtMs: number | null;
+  /** The same as it was stamped. No reset of license time corrects it, so it identifies the recovery. */
+  readonly recoveryStampMs: number | null;
   readonly drained: readonly string[];
   readonly sessions: number;
   readonly grants: number;

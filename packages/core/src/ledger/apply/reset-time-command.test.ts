@@ -2,7 +2,15 @@ import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerResult } from '../contract/replies.ts';
-import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+import {
+  LedgerFixture,
+  licenseText,
+  sessionId,
+  startMs,
+  type TestFeature,
+  testSettings,
+} from '../testing/ledger-fixture.ts';
+import { applyRules, serveQueues } from '../testing/policy-fixture.ts';
 
 const stepMs = 800 * dayMs;
 const borrow = { longestSeconds: 30 * 86_400, countMax: 2 };
@@ -112,6 +120,42 @@ describe('a reset of license time', () => {
       startMs + 30 * dayMs,
       startMs + 30 * dayMs,
     ]);
+  });
+});
+
+describe('what began in a wrong time', () => {
+  it('waits for a limit, for a seat and for lingering to end as long as without the reset', () => {
+    const fixture = new LedgerFixture([{ name: 'cad', count: 2, lingerSeconds: 7200 }]);
+    applyRules(fixture, [{ feature: 'cad', kind: 'max', by: 'user', name: '*', count: 1 }]);
+    fixture.step(stepMs, 'accepted');
+    const [ann, bob] = [fixture.client('ann'), fixture.client('bob')];
+    ann.take('cad');
+    bob.checkin(bob.take('cad'));
+    ann.checkout('cad', { waitMs: 2 * hourMs });
+    fixture.client('cem').checkout('cad', { waitMs: 3 * hourMs });
+    fixture.pass(hourMs);
+    fixture.reset(stepMs);
+    expect(records(fixture.pass(hourMs - 1))).toEqual([]);
+    expect(records(fixture.pass(1))).toMatchObject([
+      { kind: 'lingered', user: 'user-bob' },
+      { kind: 'denied', code: 'MAX_REACHED', user: 'user-ann' },
+    ]);
+    expect(serveQueues(fixture)).toMatchObject([{ user: 'user-cem', sinceMs: startMs + 2 * hourMs }]);
+  });
+
+  it('is a recovery that keeps its stamp and its prolonged wait, also in a snapshot', async () => {
+    const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+    fixture.step(stepMs, 'accepted');
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'prolongWait', settings: { ...testSettings, leaseMs: hourMs } });
+    const waitMs = fixture.ledger.closedForMs('cad', 0);
+    expect(waitMs).toBeGreaterThan(hourMs);
+    fixture.reset(stepMs);
+    await fixture.ledger.restore(fixture.ledger.snapshot());
+    expect(fixture.ledger.closedForMs('cad', 0)).toBe(waitMs);
+    expect(fixture.ledger.summary()).toMatchObject({ recoveredAtMs: startMs, recoveryStampMs: startMs + stepMs });
+    fixture.run({ kind: 'recover' });
+    expect(fixture.ledger.summary()).toMatchObject({ recoveryStampMs: startMs });
   });
 });
 

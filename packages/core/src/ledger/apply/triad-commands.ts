@@ -40,6 +40,7 @@ export function applyRecover(state: LedgerState, { isHosted, endsYielding }: Rec
   beginWait(state, isHosted === true ? state.leases.baseHoldMs : 0);
   if (endsYielding === true || state.version < lastingYieldVersion) endYielding(state);
   state.recoveredAtMs = state.timeMs;
+  state.steps.recoveryShiftMs = 0;
   // All sign-ins end, because the recovered log may lack their sign-outs.
   if (state.version >= lostEntriesVersion) state.signIns.clear();
   if (isHosted !== true) forgetQueuedKeys(state);

@@ -28,6 +28,8 @@ export class TimeSteps {
   resets = 0;
   /** The meters of periods that ended up to this license time may have been deleted. */
   metersFromMs = 0;
+  /** How far resets have moved the date of the newest recovery. */
+  recoveryShiftMs = 0;
   #all: readonly TimeStep[] = [];
   #provisional: readonly TimeStep[] = [];
   /** `floorMs` when `ranMs` was 0. */
@@ -79,6 +81,7 @@ export class TimeSteps {
   stream(stream: FieldStream): void {
     this.ranMs = stream.uint(this.ranMs);
     this.resets = stream.uint(this.resets);
+    if (this.resets > 0) this.recoveryShiftMs = stream.uint(this.recoveryShiftMs);
     this.metersFromMs = stream.uint(this.metersFromMs);
     const steps: TimeStep[] = [];
     for (let at = 0, count = stream.uint(this.#all.length); at < count; at++) {

@@ -16,7 +16,7 @@ const features = [
 ] as const;
 
 /** Numbers whose names end with `Ms` but that are no license times. */
-const others = /(lease|hold|linger|minimum|longest|margin|extension|ran|waited)Ms$/i;
+const others = /(lease|hold|linger|minimum|longest|margin|extension|ran|waited|shift)Ms$/i;
 /** Dates that come from the license or a product. */
 const licenseDates = /^(nextPoolChangeMs|pool\.(expiresAt|supportEnd)Ms|pool\.parts\..*|queued\.releasedAtMs)$/;
 

@@ -25,8 +25,15 @@ export function correctDates(state: LedgerState, plan: ResetPlan): void {
     state.change(ended, { untilMs: plan.deadline(ended.untilMs, ended.serial) });
   for (const [id, one] of state.acknowledgements) state.acknowledgements.set(id, { ...one, atMs: plan.past(one.atMs) });
   state.formedAtMs = plan.past(state.formedAtMs);
-  if (state.recoveredAtMs > 0) state.recoveredAtMs = Math.max(1, plan.past(state.recoveredAtMs));
+  correctRecovery(state, plan);
   state.usage.unsignedSinceMs = plan.past(state.usage.unsignedSinceMs);
+}
+
+function correctRecovery(state: LedgerState, plan: ResetPlan): void {
+  const { recoveredAtMs } = state;
+  if (recoveredAtMs === 0) return;
+  state.recoveredAtMs = Math.max(1, plan.past(recoveredAtMs));
+  state.steps.recoveryShiftMs += recoveredAtMs - state.recoveredAtMs;
 }
 
 function correctSeats(state: LedgerState, plan: ResetPlan): void {

@@ -31,5 +31,5 @@ export interface LogRules {
   /** This backend's advice for a notice of the status; undefined if the usual one holds. */
   adviceOn(notice: Notice, states: Pick<StatusReport, 'quorum' | 'servers'>): string | undefined;
   /** The name of the triad instance in borrow tokens. It changes with each recovery that may have lost borrows. */
-  borrowInstance(instance: string | null, recoveredAtMs: number | null): string;
+  borrowInstance(instance: string | null, recoveryStampMs: number | null): string;
 }

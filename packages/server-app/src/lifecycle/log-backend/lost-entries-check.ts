@@ -124,7 +124,7 @@ export class LostEntriesCheck implements LossCheck {
     this.#cover.recovered(positions);
     const proof = positions.findLast(({ witness }) => witness !== undefined);
     if (cause === 'rollback' && proof !== undefined)
-      this.#notice.keep(proof, this.#parts.ledger.summary().recoveredAtMs ?? 0);
+      this.#notice.keep(proof, this.#parts.ledger.summary().recoveryStampMs ?? 0);
   }
 
   notices(): readonly Notice[] {

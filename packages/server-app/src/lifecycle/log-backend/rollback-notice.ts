@@ -16,7 +16,7 @@ export interface RollbackNoticeParts extends KeptValueParts {
 const lossSchema = usageMarkSchema.extend({
   instance: z.string().nullable(),
   witness: witnessSchema,
-  /** The license time of the automatic recovery, if this server has committed it. */
+  /** The stamp of the automatic recovery, if this server has committed it. */
   recoveredAtMs: z.number().optional(),
 });
 
@@ -53,7 +53,7 @@ export class RollbackNotice {
     // A shared log is only ever restored on purpose, and has no newer directories to go back to.
     if (loss?.instance !== peers.instance || logRules.isLogShared) return [];
     const isUpToDate = ['in-control', 'standby'].includes(status.view().state);
-    if (!isUpToDate || loss.recoveredAtMs !== ledger.summary().recoveredAtMs) return [];
+    if (!isUpToDate || loss.recoveredAtMs !== ledger.summary().recoveryStampMs) return [];
     const who = loss.witness === 'client' ? 'A client has a signed receipt for' : 'The usage files contained';
     const when = new Date(loss.atMs).toISOString().slice(0, 19).replace('T', ' ');
     const text = `The servers are running on an older copy of their data. ${who} usage record ${loss.records} (${when} UTC), but that record is missing from the log. Checkouts have therefore been closed until all seats from before have expired.`;

@@ -25,6 +25,6 @@ export const sharedLogRules: LogRules = {
   },
   adviceOn: sharedLogAdvice,
   // The triad's record in the service survives a recovery, so the name includes the time of the recovery.
-  borrowInstance: (instance, recoveredAtMs) =>
-    recoveredAtMs === null ? (instance ?? '') : `${instance}.${recoveredAtMs}`,
+  borrowInstance: (instance, recoveryStampMs) =>
+    recoveryStampMs === null ? (instance ?? '') : `${instance}.${recoveryStampMs}`,
 };

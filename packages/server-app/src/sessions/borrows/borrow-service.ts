@@ -83,7 +83,8 @@ export class BorrowService {
     }
     // The instance shows that the borrow is from before a recovery: license time may have been behind then. Only an
     // accepted rollback keeps the instance, and license time is not behind in that case.
-    const isSinceRecovery = token.instance === this.#instance && sinceMs >= (ledger.summary().recoveredAtMs ?? 0);
+    // A reset does not correct the dates in tokens, so they are compared with the recovery's own stamp.
+    const isSinceRecovery = token.instance === this.#instance && sinceMs >= (ledger.summary().recoveryStampMs ?? 0);
     if (isSinceRecovery && ledger.borrow(borrow) === undefined) {
       const message =
         'The borrowed seat was already returned or has expired; the servers have not lost any data. Borrow the seat again.';
@@ -105,7 +106,7 @@ export class BorrowService {
 
   get #instance(): string {
     const { peers, ledger, logRules } = this.#parts;
-    return logRules.borrowInstance(peers.instance, ledger.summary().recoveredAtMs);
+    return logRules.borrowInstance(peers.instance, ledger.summary().recoveryStampMs);
   }
 
   async #commit(command: Parameters<Propose>[0]): Promise<void> {

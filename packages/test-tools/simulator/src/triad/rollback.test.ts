@@ -129,6 +129,41 @@ describe('older copies of all three data directories', () => {
     expect(await noticed(cluster)).toBe('');
   });
 
+  it('stay noticed when the wrong time of their start is undone', { tags: 'slow' }, async () => {
+    const { cluster, rollBack } = await copied();
+    const receipt = await receiptOfCheckout(cluster);
+    rollBack();
+    for (const server of cluster.servers) server.clock = { wallOffsetMs: 9 * hourMs };
+    await cluster.startAll();
+    await show(cluster, receipt);
+    expect(await noticed(cluster)).not.toBe('');
+    for (const { runtime } of cluster.servers) runtime.stepWall(-9 * hourMs);
+    const { ledger } = (await cluster.leader()).server.inspect();
+    await cluster.until('the undo', () => ledger.summary().timeSteps.resets === 1);
+    expect(await noticed(cluster)).not.toBe('');
+    await admin(cluster, { verb: 'rollbackAccept' });
+    expect([await noticed(cluster), await recoveries(cluster)]).toEqual(['', 2]);
+  });
+
+  it('take back a borrow that was lost in a wrong time, after that was reset', { tags: 'slow' }, async () => {
+    const { cluster, rollBack } = await copied({ servers: 1 });
+    const [server, store] = [cluster.server(1), borrowStore()];
+    const ask = async (request: AdminRequest) => (await cluster.link(server)).admin(server.adminToken, request);
+    server.clock = { wallOffsetMs: 2 * hourMs };
+    await restartAll(cluster);
+    const client = cluster.client();
+    await cluster.during(client.borrow('compare', { store, for: hourMs }));
+    await cluster.during(client.close());
+    rollBack();
+    await cluster.startAll();
+    await ask({ verb: 'timeAccept' });
+    await ask({ verb: 'rollbackAccept' });
+    server.runtime.stepWall(-2 * hourMs);
+    expect(await ask({ verb: 'timeReset', yes: true })).toMatchObject({ result: { changed: true } });
+    await cluster.during(cluster.client().presentBorrow(store));
+    expect(await cluster.status(server)).toMatchObject({ pools: [{ inUse: 1 }] });
+  });
+
   it('are noticed if only a standby is shown the receipt, as by a client that it relays', {
     tags: 'slow',
   }, async () => {

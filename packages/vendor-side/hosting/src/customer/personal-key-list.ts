@@ -65,7 +65,8 @@ export class PersonalKeyList {
 
   /** When the ledger last recovered, if it had personal keys then. */
   get restoredAtMs(): number | undefined {
-    return this.#recoveredAtMs === this.#harmlessRecoveryAtMs ? undefined : this.#recoveredAtMs;
+    if (this.#recoveryStampMs === this.#harmlessRecoveryAtMs) return undefined;
+    return this.#parts.ledger().summary().recoveredAtMs ?? undefined;
   }
 
   /** Brings the document in line with the ledger, once the server has recovered. */
@@ -73,7 +74,7 @@ export class PersonalKeyList {
     const stored = await readStored(this.#parts.storage);
     this.#stored = stored;
     this.#harmlessRecoveryAtMs =
-      this.#ledgerKeys().keys.length === 0 ? this.#recoveredAtMs : stored?.harmlessRecoveryAtMs;
+      this.#ledgerKeys().keys.length === 0 ? this.#recoveryStampMs : stored?.harmlessRecoveryAtMs;
     await this.keep();
   }
 
@@ -93,8 +94,8 @@ export class PersonalKeyList {
     return this.#writes.run(async () => {});
   }
 
-  get #recoveredAtMs(): number | undefined {
-    return this.#parts.ledger().summary().recoveredAtMs ?? undefined;
+  get #recoveryStampMs(): number | undefined {
+    return this.#parts.ledger().summary().recoveryStampMs ?? undefined;
   }
 
   #ledgerKeys(): Pick<StoredList, 'keys' | 'validCount'> {
