@@ -8,16 +8,19 @@ const monthBefore = (month: string): string => monthAt(monthSpan(month).fromMs -
 
 const isComplete = ({ incomplete }: Statement): boolean => incomplete.length === 0;
 const isOver = ({ incomplete }: Statement): boolean => !incomplete.includes('MONTH_NOT_OVER');
+const resetsIn = ({ incidents }: Statement): number => incidents.find(({ code }) => code === 'TIME_RESET')?.times ?? 0;
 
 /** Compares a statement with the customer's other statements, which may have arrived in any order. Pure. */
 export function findingsAgainstFiled(statement: Statement, others: readonly Statement[]): Finding[] {
-  const resets = [statement, ...others].filter(({ incidents }) => incidents.some(({ code }) => code === 'TIME_RESET'));
+  const resets = [statement, ...others].filter((one) => resetsIn(one) > 0);
   const filed = others.filter((other) => !resets.some((reset) => isUndone(other, reset)));
   if (resets.some((reset) => isUndone(statement, reset))) return [];
   const { month, signedAt } = statement;
   const ofMonth = (wanted: string) => filed.filter((other) => other.month === wanted);
   // Only neighbors in time are compared, so that one change of instance is not reported with every later statement.
-  const inOrder = filed.toSorted((a, b) => Date.parse(a.signedAt) - Date.parse(b.signedAt));
+  const isDated = (one: Statement): boolean => !resets.some((reset) => isMisdated(one, reset));
+  const dated = isDated(statement) ? filed.filter(isDated) : [];
+  const inOrder = dated.sort((a, b) => Date.parse(a.signedAt) - Date.parse(b.signedAt));
   const earlier = inOrder.findLast((other) => other.signedAt <= signedAt);
   const later = inOrder.find((other) => other.signedAt > signedAt);
   return [
@@ -31,12 +34,22 @@ export function findingsAgainstFiled(statement: Statement, others: readonly Stat
 }
 
 /**
- * Whether a statement was made in a license time that was reset before `later`: it claims to reach beyond the month of
+ * Whether a statement was made in a license time that was reset before `later`: it claims to reach further than
  * `later`, which has newer records. The numbers of another instance's records say nothing.
  */
 function isUndone(statement: Statement, later: Statement): boolean {
-  const reachesBeyond = statement.month > later.month || (statement.month === later.month && isOver(statement));
+  const reachesBeyond =
+    statement.month === later.month ? isOver(statement) || isMisdated(statement, later) : statement.month > later.month;
   return reachesBeyond && statement.instance === later.instance && statement.head.record < later.head.record;
+}
+
+/**
+ * Whether a statement was made before `later`, although its date says otherwise. Servers list a reset in the statements
+ * of all earlier months too, so one that lacks it is older.
+ */
+function isMisdated(statement: Statement, later: Statement): boolean {
+  const isOlder = statement.month <= later.month && resetsIn(statement) < resetsIn(later);
+  return isOlder && statement.instance === later.instance && statement.signedAt > later.signedAt;
 }
 
 /** The months without a complete statement between this one and the nearest complete ones. */

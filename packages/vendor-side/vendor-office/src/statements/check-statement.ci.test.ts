@@ -108,6 +108,22 @@ it('sets aside the statements of a wrong time, once a later one shows its reset'
   expect(await codes(3, { after: position(20), head: position(30) })).toEqual([]);
 });
 
+it('does not order statements by a wrong date that a reset has undone', async () => {
+  const { codes } = await customer();
+  const partial = { incomplete: ['MONTH_NOT_OVER' as const] };
+  const incidents = [{ code: 'TIME_RESET', times: 1 }];
+  await codes(1, { signedAt: iso('2027-09-02') });
+  await codes(2, { ...partial, signedAt: iso('2027-02-25') });
+  const again = { ...partial, head: position(10), signedAt: iso('2027-02-06'), incidents };
+  expect(await codes(2, again)).toEqual(['INCOMPLETE', 'INCIDENT']);
+  // Without a further reset, fewer records at a later date still mean that some were lost.
+  const fewer = { ...again, head: position(9), signedAt: iso('2027-02-07') };
+  expect(await codes(2, fewer)).toEqual(['INCOMPLETE', 'INCIDENT', 'OVERLAP']);
+  expect(await codes(2, { head: position(20), incidents })).toEqual(['INCIDENT']);
+  const recovered = { instance: 'two', recoveryLog: [{ at: iso('2027-03-20'), lastUseAt: null }] };
+  expect(await codes(3, { ...recovered, after: position(20), head: position(30) })).toEqual([]);
+});
+
 it('reports a second instance with a shorter record, also after a reset', async () => {
   const { codes } = await customer();
   await codes(1, { head: position(20), incidents: [{ code: 'TIME_RESET', times: 1 }] });
