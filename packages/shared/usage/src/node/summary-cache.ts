@@ -213,7 +213,7 @@ export class SummaryCache {
     // After a gap, the state is that of records that are long gone.
     const follows = kept?.last === undefined || kept.last.n === first - 1;
     // A reset may have shown since that its dates are wrong.
-    const isDated = file.shifts.every(([n]) => n >= first) || stored?.header.shifts === digestOfShifts(file);
+    const isDated = stored?.header.shifts === digestOfShifts(file) || isDatedFor(file, kept?.last);
     const known = follows && isDated ? kept : undefined;
     if (this.#inForce === undefined || known?.licenses !== undefined || (known && stored?.header.isSeeded))
       return known ?? initialState;
@@ -283,6 +283,16 @@ function shiftsBetween(shifts: readonly Shift[], first: number, next = Number.PO
     ...(before === undefined || before[1] === 0 ? [] : [before]),
     ...shifts.filter(([n]) => n >= first && n < next),
   ];
+}
+
+/**
+ * Whether the last record before a file has about its real date. Shifts that were found without the deleted files may
+ * differ a little from those that it was dated by.
+ */
+function isDatedFor({ first, shifts }: Listed, last: TrackerState['last']): boolean {
+  const offsetMs = shifts.find(([n]) => n < first)?.[1];
+  if (offsetMs === undefined) return true;
+  return last !== undefined && last.atMs <= (last.writtenMs ?? last.atMs) + offsetMs + dayMs;
 }
 
 const digestOfShifts = ({ shifts }: Listed): string | undefined =>

@@ -15,6 +15,8 @@ export class UnitTotals {
   #left = 0;
   #count = 0;
   #periodMs: number | undefined;
+  /** Whether a reset has moved units. The servers may count those in a later period than the one in which they were used. */
+  #hasMovedUnits = false;
   /** The version that has replaced this one, and counts its units. */
   #successor: UnitTotals | undefined;
 
@@ -24,6 +26,7 @@ export class UnitTotals {
     this.#span = span;
     if (replaced === undefined) return;
     replaced.#successor = this;
+    this.#hasMovedUnits = replaced.#hasMovedUnits;
     [this.#left, this.#count, this.#periodMs] = [replaced.#left, replaced.#count, replaced.#periodMs];
   }
 
@@ -37,13 +40,16 @@ export class UnitTotals {
   #consume(record: UnitRecord & { kind: 'consumed' }, atMs: number, counts: LicensedCounts | undefined): void {
     this.#successor = undefined;
     this.#followLicense(atMs, counts);
-    // The record may be about the period of a wrong license time.
-    const isMoved = record.writtenMs !== undefined && this.#periodMs !== undefined;
-    if (!isMoved && record.overdraft !== true) {
+    const isMoved = record.writtenMs !== undefined;
+    this.#hasMovedUnits ||= isMoved;
+    // The record may be about the period of a wrong license time, or include units of an earlier period.
+    const isRecounted =
+      this.#periodMs !== undefined && (isMoved || (this.#hasMovedUnits && this.#periodMs >= this.#span.fromMs));
+    if (!isRecounted && record.overdraft !== true) {
       this.#left = record.left;
       return;
     }
-    const left = isMoved ? this.#left : Math.min(this.#left, record.count - 1);
+    const left = isRecounted ? this.#left : Math.min(this.#left, record.count - 1);
     if (atMs >= this.#span.fromMs) this.row.overdraft += Math.max(0, record.count - Math.max(0, left));
     this.#left = left - record.count;
   }

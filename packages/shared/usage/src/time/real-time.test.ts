@@ -15,13 +15,21 @@ import { createMask } from '../records/mask.ts';
 import { ClockStory } from '../testing/clock-story.ts';
 import { msAt, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
-import { heldBackMax, SecondPassNeeded } from './held-back.ts';
+import { HeldBack, heldBackMax, SecondPassNeeded } from './held-back.ts';
 
 /** 1 November and 1 December. */
 const [november, december] = [12 * 24, 42 * 24];
 const years = 800 * 24;
 const begin = (count = 10) => new ClockStory().license(0, { name: 'cad', count, overdraft: 10 });
 const borrow = (until: number) => ({ kinds: ['borrowed', 'borrowEnded'], grant: 'b1', until: timeAt(until) }) as const;
+const units = (count: number, left: number) => ({
+  feature: 'ocr',
+  version: '1',
+  count,
+  user: 'ana',
+  host: 'desk',
+  left,
+});
 
 function inOnePass(story: ClockStory, query: SummaryQuery): Usage {
   const report = new CapacityReport(query);
@@ -237,14 +245,6 @@ describe('after a reset', () => {
   });
 
   it('units count against the licensed count of their real month', async () => {
-    const units = (count: number, left: number) => ({
-      feature: 'ocr',
-      version: '1',
-      count,
-      user: 'ana',
-      host: 'desk',
-      left,
-    });
     const story = new ClockStory()
       .license(0, { name: 'ocr', count: 10, overdraft: 10, metered: 'month' })
       .add(1, 'consumed', units(8, 2))
@@ -254,6 +254,68 @@ describe('after a reset', () => {
     const { statement } = await recordOf(story, december);
     expect((await statement('2026-10')).units).toMatchObject([{ used: 15, overdraft: 5 }]);
     expect((await statement('2026-11')).units).toEqual([]);
+  });
+
+  it('units of one month are no overdraft in the next, although the servers count them there', async () => {
+    const story = new ClockStory()
+      .license(0, { name: 'ocr', count: 10, overdraft: 10, metered: 'month' })
+      .outage([1, 2], 5 * 24)
+      .add(november - 20, 'consumed', units(8, 2))
+      .add(november + 20, 'consumed', units(1, 1))
+      .reset(november + 30)
+      .add(november + 40, 'consumed', { ...units(4, 0), overdraft: true });
+    const { statement } = await recordOf(story, december);
+    expect((await statement('2026-10')).units).toMatchObject([{ used: 8, overdraft: 0 }]);
+    expect((await statement('2026-11')).units).toMatchObject([{ used: 5, overdraft: 0 }]);
+  });
+
+  it('prices apply from their real time, also once the files of the step are deleted', async () => {
+    const policy = (amount: number) => ({
+      text: `policy: 1\nprices: { currency: EUR, features: { ocr: { perUnit: ${amount} } } }`,
+    });
+    const story = new ClockStory()
+      .license(0, { name: 'ocr', count: 99, metered: 'month' })
+      .add(1, 'policy', policy(1))
+      .clock(2, { step: 'agreed', aheadHours: 9 })
+      .add(20, 'policy', policy(10))
+      .add(45, 'consumed', units(2, 97));
+    const wrong = await recordOf(story, 55);
+    await wrong.summary();
+    story.reset(50).add(51, 'consumed', units(3, 94)).add(52, 'policy', policy(100)).add(53, 'consumed', units(1, 93));
+    const { reader, paths } = await recordOf(story, 60, wrong.directory);
+    const costsFrom = async (hour: number) =>
+      (await reader.summary({ from: timeAt(hour), nowMs: msAt(60), isWhole: true })).costs?.cents;
+    expect([await costsFrom(44), await costsFrom(46)]).toEqual([15_000, 13_000]);
+    for (const path of paths.slice(0, 2)) await rm(path);
+    expect([await costsFrom(44), await costsFrom(46)]).toEqual([15_000, 13_000]);
+  });
+
+  it('a borrow of the wrong time counts through an outage until the date of its token', async () => {
+    const story = begin()
+      .clock(1, { step: 'agreed', aheadHours: 48 })
+      .reset(3)
+      .outage([10, 70])
+      .hold([2, 70], 'ben', 'cad', borrow(60));
+    const record = await recordOf(story, december);
+    expect(byUser(await record.summary())).toEqual({ ben: [58, 58] });
+    expect((await record.statement('2026-10')).seats).toMatchObject([{ seatHours: 58 }]);
+  });
+
+  it('the end of a grant names its real start, also if it was held for longer than the step', () => {
+    const story = begin()
+      .hold([1, 9], 'ana', 'cad')
+      .clock(2, { step: 'agreed', aheadHours: 2 })
+      .hold([3, 8], 'ben', 'cad')
+      .reset(10);
+    const starts = new Map<string, string>();
+    const found: string[] = [];
+    const placed = new HeldBack((record) => record.kind === 'ended' && found.push(record.since));
+    for (const record of story.records) {
+      if (record.kind === 'granted') starts.set(record.grant, record.at);
+      placed.take(record.kind === 'ended' ? { ...record, since: starts.get(record.grant)! } : record, undefined);
+    }
+    placed.end();
+    expect(found).toEqual([timeAt(3), timeAt(1)]);
   });
 
   it.each([

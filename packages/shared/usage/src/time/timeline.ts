@@ -1,3 +1,4 @@
+import { ledgerLimits } from '@lic/core/internal';
 import type { UnchainedRecord } from '../records/mask.ts';
 import type { TimeSpan } from '../records/selection.ts';
 import { gapMsOf, type Shift } from './shifts.ts';
@@ -41,6 +42,8 @@ export class Timeline {
   #offsetMs = 0;
   /** Parsing every date would slow all reports, so an unchanged record is kept as it is. */
   #last: Last | UnchainedRecord | undefined;
+  /** The real starts of the grants and borrows that began in a wrong time, and have not ended yet. */
+  readonly #starts = new Map<string, string>();
 
   constructor(shifts: readonly Shift[], last?: Last) {
     this.#shifts = shifts;
@@ -59,6 +62,16 @@ export class Timeline {
   }
 
   place(record: UnchainedRecord): PlacedRecord {
+    const placed = this.#dated(record);
+    if (placed.writtenMs !== undefined && (placed.kind === 'granted' || placed.kind === 'borrowed'))
+      this.#starts.set(placed.grant, placed.at);
+    if (this.#starts.size === 0 || (placed.kind !== 'ended' && placed.kind !== 'borrowEnded')) return placed;
+    const since = this.#starts.get(placed.grant);
+    this.#starts.delete(placed.grant);
+    return since === undefined ? placed : { ...placed, since };
+  }
+
+  #dated(record: UnchainedRecord): PlacedRecord {
     let isJump = false;
     for (let shift = this.#shifts[this.#next]; shift && shift[0] <= record.n; shift = this.#shifts[++this.#next]) {
       this.#offsetMs = shift[1];
@@ -79,13 +92,15 @@ export class Timeline {
     this.#last = { atMs, writtenMs };
     const lostMs = last === undefined ? 0 : atMs - last.atMs - ranMsOf(record, last, isJump);
     const moved = (date: string): number => Date.parse(date) + atMs - writtenMs || atMs;
+    // The ledger keeps the expiry that a borrow's token names, unless that is far too late.
+    const keepsExpiry = record.kind === 'borrowed' && writtenMs - atMs <= ledgerLimits.followedStepMsMax;
     return {
       ...record,
       at: instant(atMs),
       ...('since' in record &&
         record.since !== undefined &&
         Date.parse(record.since) > atMs && { since: instant(moved(record.since)) }),
-      ...('until' in record && record.until !== undefined && { until: instant(moved(record.until)) }),
+      ...('until' in record && record.until !== undefined && !keepsExpiry && { until: instant(moved(record.until)) }),
       ...(lostMs ? { lostMs } : {}),
       ...(atMs !== writtenMs && { writtenMs }),
     };
