@@ -5,7 +5,7 @@ import { parseUsageLine } from '@lic/core/internal';
 import { filesOf } from '@lic/usage/internal';
 import { linesOfPaths } from '@lic/usage/node';
 
-/** About 200 000 records, which take a second or two. */
+/** About 200 000 records, which take a few seconds. */
 const bytesMax = 64 * 2 ** 20;
 
 /** The seats of a counted pool after a change. */
