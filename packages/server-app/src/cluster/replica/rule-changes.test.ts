@@ -8,11 +8,10 @@ it.for([
   ['several parts', 500_000],
 ] as const)('counts a policy in %s until it is applied', async ([, length]) => {
   const changes = new RuleChanges();
-  const applied = Promise.withResolvers<LedgerResult>();
+  const result: LedgerResult = { reply: { kind: 'ok' }, events: [], lines: [] };
   const commands = policyCommands('#'.repeat(length), { groups: {}, hostGroups: {}, rules: [] }, 'revision');
-  const proposed = changes.watch(() => applied.promise)(commands.at(-1)!);
+  const proposed = changes.watch(async () => result)(commands.at(-1)!);
   expect(changes.areInFlight).toBe(true);
-  applied.resolve({ reply: { kind: 'ok' }, events: [], lines: [] });
   await proposed;
   expect(changes.areInFlight).toBe(false);
 });
