@@ -46,7 +46,7 @@ const keyChangeShare = 0.3;
 /** The share of reloads that have new versions. The next reload may go back to the old ones. */
 const newVersionShare = 0.4;
 /** The share of policies that reach the log in parts. It is small, because every later snapshot has the whole text. */
-const longPolicyShare = 0.02;
+const longPolicyShare = 0.04;
 /** The share of revokes that remove all grants of the holder. */
 const removeShare = 0.4;
 /** A changed lease is one of these multiples of the first. */
