@@ -61,6 +61,7 @@ export { probeMessage } from './probe.ts';
 export { queryLimits } from './query-limits.ts';
 export { activityLimits, isPublicVerb, isQuery, summaryTables, tableFilter } from './query-verbs.ts';
 export { type RecoveryRequest, recoveryRequestSchema } from './recovery-verbs.ts';
+export { withRollbackLimit } from './rollback-limit.ts';
 export type { ServerMessage } from './server-messages.ts';
 export { serversVariable } from './servers-variable.ts';
 export type { SignInRequest } from './sign-in-verbs.ts';

@@ -1,7 +1,8 @@
 import type { AdminResult, ServerConnection } from '@lic/client';
 import { isLicError } from '@lic/interfaces';
 import type { AdminRequest, StatusReport, WelcomeMessage } from '@lic/protocol';
-import { isFromOlderRelease, olderReleaseError, type ServerRoute } from './server-release.ts';
+import { withRollbackLimit } from '@lic/protocol/internal';
+import { isFromOlderRelease, olderReleaseError, oldestSupportedRelease, type ServerRoute } from './server-release.ts';
 
 /** The boot ids of the servers whose last report showed a supported release. Many commands connect for each request. */
 const supportedBoots = new Set<string>();
@@ -27,7 +28,7 @@ export class CheckedConnection implements ServerConnection {
 
   async status(options?: { readonly token?: string }): Promise<StatusReport> {
     const { adminRevision, bootId, server } = this.welcome;
-    const report = await this.#connection.status(options);
+    const report = withRollbackLimit(await this.#connection.status(options), oldestSupportedRelease);
     // Such a server has no link to an older leader, so the report is never that leader's.
     if (adminRevision !== undefined) return report;
     if (isFromOlderRelease(report, server.name)) {

@@ -1,36 +1,19 @@
 // The procedure of docs/run/maintenance.md, on real servers: upgrade all three, work, and roll all three back.
-import { readdir, rm, writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ledgerVersions, oldestReleaseFor } from '@lic/core/internal/ledger';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { previousRelease, releases } from '@lic/support/releases';
+import { triadStatus } from '@lic/support/triad-status';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
-import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
 import { Load } from '../load.ts';
 import { outputOf } from './command-output.ts';
 import { describePreviousRelease } from './previous-release.ts';
 import { today, type Version } from './releases.ts';
-import { restartAs } from './rolling-upgrade.ts';
+import { ranks, replaceSnapshots, restartAs, snapshotsOf } from './rolling-upgrade.ts';
 import { clientOf, features } from './seats.ts';
-
-const ranks = [1, 2, 3];
-
-const snapshotsOf = async (triad: TriadUnderTest, name: string): Promise<readonly string[]> =>
-  (await readdir(join(triad.dataOf(name), 'log'))).filter((file) => file.endsWith('.snap'));
-
-/** Waits until each server has only snapshots that it has written after this call. */
-async function replaceSnapshots(triad: TriadUnderTest): Promise<void> {
-  const waits = serverNames.map(async (name) => {
-    const before = await snapshotsOf(triad, name);
-    await until(`${name} has replaced its snapshots`, async () => {
-      const now = await snapshotsOf(triad, name);
-      return (now.length > 0 && !now.some((file) => before.includes(file))) || undefined;
-    });
-  });
-  await Promise.all(waits);
-}
 
 it('a rollback reaches the previous release from each ledger version that it supports', () => {
   const { version, ledgerVersion: newest } = releases.at(-1)!;
@@ -66,6 +49,12 @@ describePreviousRelease((released) => {
     for (const rank of ranks.filter((one) => one !== oldLeader)) await restartAs(triad, rank, today, { isHeld });
     const mixed = await ask(today, 'status');
     expect(mixed.includes('is on hold'), `an older leader shows the hold:\n${mixed}`).toBe(isHeld);
+    // An upgraded server would refuse the releases that the older leader names, so neither it nor the command may.
+    const limit = { oldestRelease: oldestReleaseFor(ledgerVersion) };
+    const relay = triad.servers.filter(({ rank }) => rank !== oldLeader).map(({ config }) => config);
+    expect(await triadStatus(relay, join(triad.triadPath, 'vendor/vendor.pub'))).toMatchObject(limit);
+    const direct = ['--servers', ...triad.addresses('tcp', oldLeader), '--vendor-key', triad.vendorKey];
+    expect(JSON.parse(await outputOf(today, ['status', '--json', ...direct]))).toMatchObject(limit);
     await restartAs(triad, oldLeader, today, { isHeld });
 
     const store = today.library.fileBorrowStore(join(triad.directory, 'laptop', 'compare.borrow'));
@@ -73,7 +62,7 @@ describePreviousRelease((released) => {
     const policy = join(triad.directory, 'policy.yaml');
     await writeFile(policy, 'policy: 1\nfeatures:\n  compare:\n    reserve:\n      - { user: eve, count: 1 }\n');
     await ask(today, 'policy', 'apply', policy);
-    await replaceSnapshots(triad);
+    await replaceSnapshots((rank) => snapshotsOf(triad, rank));
     const killed = await triad.healthyLeader();
     await watch.resumeAfter(() => triad.stopServer(killed, 'SIGKILL'));
     // The server also loses its disk, so all its data is written by today's release.
@@ -83,7 +72,7 @@ describePreviousRelease((released) => {
     await load.completes(10);
     const backup = join(triad.directory, 'backup.gz');
     await ask(today, 'backup', backup);
-    expect(await triad.status()).toMatchObject({ ledgerVersion, oldestRelease: oldestReleaseFor(ledgerVersion) });
+    expect(await triad.status()).toMatchObject({ ledgerVersion, ...limit });
 
     for (const rank of ranks) {
       await restartAs(triad, rank, released());

@@ -8,8 +8,10 @@ import {
   noticeAt,
   noticeLine,
   type TriadSituation,
+  withRollbackLimit,
   withServerNotices,
 } from '@lic/protocol/internal';
+import { generations } from '../../cluster/peers/supported-releases.ts';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
@@ -171,7 +173,7 @@ export class StatusService {
     if (state === 'in-control') return this.#ownReports.next();
     if (leader === null || leader === peers.self) return this.#build(false);
     const report = await this.#reportOf(leader);
-    if (report !== undefined) return report;
+    if (report !== undefined) return withRollbackLimit(report, generations.oldestRelease);
     return status.view().leader === leader ? this.#build(false) : this.#report();
   }
 
