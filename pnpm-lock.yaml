@@ -828,6 +828,9 @@ importers:
       '@lic/common':
         specifier: workspace:*
         version: link:../../apps/common
+      '@lic/conformance':
+        specifier: workspace:*
+        version: link:../conformance
       '@lic/consensus':
         specifier: workspace:*
         version: link:../../packages/consensus

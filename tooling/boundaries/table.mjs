@@ -234,6 +234,7 @@ export const mayImport = {
     'apps/server',
     'apps/setup',
     'apps/vendor-commands',
+    'labs/conformance',
     'labs/support',
     'packages/client',
     'packages/consensus',

@@ -80,7 +80,13 @@ const debianPackages = {
 /** The packages that only `npm run test:long` needs. `--no-long` leaves them out. */
 const longRunPackages = process.argv.includes('--no-long')
   ? {}
-  : { WebKitWebDriver: 'webkit2gtk-driver', Xvfb: 'xvfb', dscreate: '389-ds-base', 'mpiexec.mpich': 'mpich' };
+  : {
+      WebKitWebDriver: 'webkit2gtk-driver',
+      Xvfb: 'xvfb',
+      dscreate: '389-ds-base',
+      'mpiexec.mpich': 'mpich',
+      dnf: 'dnf',
+    };
 
 /**
  * Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later.

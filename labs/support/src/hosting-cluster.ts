@@ -3,7 +3,7 @@ import { freeBasePort } from './free-ports.ts';
 import { type Backend, type Balancing, HostingBalancer, whyNoHaproxy } from './haproxy.ts';
 import { type HostedRoute, HostingVendor } from './hosting-vendor.ts';
 import { askHttp } from './http-client.ts';
-import { lic, RunningProcess } from './lic-process.ts';
+import { RunningProcess } from './lic-process.ts';
 import { PostgresCluster, type PostgresOptions, whyNoPostgres } from './postgres.ts';
 import { until } from './waiting.ts';
 
@@ -27,6 +27,8 @@ export interface HostingClusterOptions {
   readonly hasStandbys?: boolean;
   /** The catalog's page for renewals. Default: none. */
   readonly renewUrl?: string;
+  /** The path of the `lic` of the office and the processes. Default: that of the working tree. */
+  readonly lic?: string;
   /** Lines for `postgresql.conf`. */
   readonly settings?: PostgresOptions['settings'];
 }
@@ -36,8 +38,8 @@ export class HostingProcess implements Backend, AsyncDisposable {
   readonly port: number;
   readonly httpPort: number;
   readonly monitoringUrl: string;
-  /** The path of the `lic` that the next start runs. */
-  lic = lic;
+  /** The path of the `lic` that the next start runs. At first it is the vendor's. */
+  lic: string;
   readonly #vendor: HostingVendor;
   readonly #data: string;
   #child: RunningProcess | undefined;
@@ -46,6 +48,7 @@ export class HostingProcess implements Backend, AsyncDisposable {
     this.port = port;
     this.httpPort = port + 1;
     this.monitoringUrl = `http://127.0.0.1:${this.httpPort}`;
+    this.lic = vendor.lic;
     this.#vendor = vendor;
     this.#data = data;
   }
@@ -110,7 +113,7 @@ export class HostingCluster implements AsyncDisposable {
   static async prepare(options: HostingClusterOptions): Promise<HostingCluster> {
     const { features, settings } = options;
     const postgres = await PostgresCluster.start(settings && { settings });
-    const vendor = await HostingVendor.withoutHosting(features).catch(async (error: unknown) => {
+    const vendor = await HostingVendor.withoutHosting(features, options.lic).catch(async (error: unknown) => {
       await postgres[Symbol.asyncDispose]();
       throw error;
     });

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { keyIdOf } from '@lic/core';
 import { askHttp } from './http-client.ts';
-import { LicProcess } from './lic-process.ts';
+import { lic, RunningProcess } from './lic-process.ts';
 import { runLic } from './run-lic.ts';
 import { TemporaryDirectory } from './temporary-directory.ts';
 
@@ -14,8 +14,10 @@ export interface HostedRoute {
 /** The vendor `acme` with a real `lic office serve` and a real `lic hosting serve`, on loopback. */
 export class HostingVendor implements AsyncDisposable {
   readonly directory: TemporaryDirectory;
-  /** The paths of the office, and of the hosting process's directory. */
-  readonly office: string;
+  /** The path of the `lic` for the next command, and for the next start of a service. */
+  lic = lic;
+  /** The office's path or URL, and the path of the hosting process's directory. */
+  office: string;
   readonly data: string;
   vendorKey = '';
   /** Each service keeps the port of its first start. */
@@ -27,8 +29,10 @@ export class HostingVendor implements AsyncDisposable {
   readonly #features: readonly object[];
   #addresses: readonly string[] = [];
   #generation = 1;
-  #office: LicProcess | undefined;
-  #hosting: LicProcess | undefined;
+  /** The path of the secret of an office in a database. */
+  #officeSecret: string | undefined;
+  #office: RunningProcess | undefined;
+  #hosting: RunningProcess | undefined;
 
   private constructor(directory: TemporaryDirectory, features: readonly object[]) {
     this.directory = directory;
@@ -50,9 +54,13 @@ export class HostingVendor implements AsyncDisposable {
     }
   }
 
-  /** Starts only the office. The caller names its own hosting processes with {@link writeCatalog}. */
-  static async withoutHosting(features: readonly object[]): Promise<HostingVendor> {
+  /**
+   * Starts only the office. The caller names its own hosting processes with {@link writeCatalog}. `command`: see
+   * {@link HostingVendor.lic}.
+   */
+  static async withoutHosting(features: readonly object[], command = lic): Promise<HostingVendor> {
     const vendor = new HostingVendor(await TemporaryDirectory.make(), features);
+    vendor.lic = command;
     try {
       await vendor.#setUp();
       return vendor;
@@ -77,13 +85,13 @@ export class HostingVendor implements AsyncDisposable {
   async replaceSecret(): Promise<void> {
     this.#generation++;
     await this.writeCatalog(...this.#addresses);
-    await this.#lic('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
+    await this.run('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
   }
 
   /** Sells one hosted `studio` to the licensee `Test`, and returns the key. `term` is as for `lic sell --for`. */
   async sell(customer: string, term: string): Promise<string> {
     const order = ['--product', 'studio=1', '--licensee', 'Test', '--for', term, '--hosted'];
-    return JSON.parse(await this.#lic('sell', customer, ...order, '--json')).key;
+    return JSON.parse(await this.run('sell', customer, ...order, '--json')).key;
   }
 
   /** Sells as {@link sell} does, and also returns what the customer's first administrator gets. */
@@ -92,23 +100,40 @@ export class HostingVendor implements AsyncDisposable {
     term = '1y',
   ): Promise<{ key: string; adminSecret: string; label: string; consoleUrl?: string }> {
     const order = ['--product', 'studio=1', '--licensee', 'Test', '--for', term, '--hosted'];
-    const { key, adminSecret, consoleUrl } = JSON.parse(await this.#lic('sell', customer, ...order, '--json'));
-    const { label } = JSON.parse(await this.#lic('customers', customer, '--json'));
+    const { key, adminSecret, consoleUrl } = JSON.parse(await this.run('sell', customer, ...order, '--json'));
+    const { label } = JSON.parse(await this.run('customers', customer, '--json'));
     return { key, adminSecret, label, consoleUrl };
   }
 
   /** Gives the customer's first administrator a new secret, which ends the old one. */
   async replaceAdminSecret(customer: string): Promise<string> {
-    return JSON.parse(await this.#lic('office', 'admin-secret', customer, '--replace', '--json')).adminSecret;
+    return JSON.parse(await this.run('office', 'admin-secret', customer, '--replace', '--json')).adminSecret;
   }
 
   /** Gives the customer a new key, which ends the old one. */
   async replaceKey(customer: string): Promise<void> {
-    await this.#lic('office', 'key', customer, '--replace');
+    await this.run('office', 'key', customer, '--replace');
   }
 
   async cancel(customer: string): Promise<void> {
-    await this.#lic('issue', customer, '--cancel', '-k', this.directory.at('vendor.key'), '--yes');
+    await this.run('issue', customer, '--cancel', '-k', this.directory.at('vendor.key'), '--yes');
+  }
+
+  /** Runs a clerk's command, which must succeed, and resolves to its standard output. */
+  async run(...args: readonly string[]): Promise<string> {
+    const variables = { LIC_OFFICE: this.office, LIC_OFFICE_SECRET: this.#officeSecret };
+    const { code, stdout, stderr } = await runLic(args, variables, '', this.lic);
+    if (code !== 0) throw new Error(`lic ${args.join(' ')} has failed: ${stdout}${stderr}`);
+    return stdout;
+  }
+
+  /** Moves the office into an empty database. {@link writeCatalog} works only before that. */
+  async moveOffice(url: string): Promise<void> {
+    await this.stopOffice();
+    await this.run('office', 'copy', this.office, url, '--move');
+    this.#officeSecret = `${this.office}/office.secret`;
+    this.office = url;
+    await this.startOffice();
   }
 
   /** Exchanges a key, as a product does. */
@@ -133,7 +158,8 @@ export class HostingVendor implements AsyncDisposable {
 
   async startOffice(): Promise<void> {
     const options = ['--office', this.office, '-k', this.directory.at('vendor.key')];
-    this.#office = new LicProcess('office', 'serve', ...options, '--listen', new URL(this.officeUrl).host, '--json');
+    if (this.#officeSecret !== undefined) options.push('--secret', this.#officeSecret);
+    this.#office = this.#start('office', 'serve', ...options, '--listen', new URL(this.officeUrl).host, '--json');
     this.officeUrl = JSON.parse(await this.#office.line('"ready"')).url;
   }
 
@@ -144,7 +170,7 @@ export class HostingVendor implements AsyncDisposable {
   async startHosting(data = this.data): Promise<void> {
     const files = ['--secret', this.directory.at('hosting.secret'), '--data', data];
     const ports = ['--listen', new URL(this.address).host, '--http-listen', '127.0.0.1:0'];
-    this.#hosting = new LicProcess('hosting', 'serve', '--office-url', this.officeUrl, ...files, ...ports, '--json');
+    this.#hosting = this.#start('hosting', 'serve', '--office-url', this.officeUrl, ...files, ...ports, '--json');
     const ready = JSON.parse(await this.#hosting.line('"ready"'));
     this.address = ready.address;
     this.monitoringUrl = ready.httpUrl;
@@ -161,20 +187,15 @@ export class HostingVendor implements AsyncDisposable {
   }
 
   async #setUp(): Promise<void> {
-    await Promise.all([
-      this.#lic('keygen', '-o', this.directory.path),
-      this.#lic('office', 'init', '--vendor', 'acme'),
-    ]);
+    await Promise.all([this.run('keygen', '-o', this.directory.path), this.run('office', 'init', '--vendor', 'acme')]);
     this.vendorKey = (await readFile(this.directory.at('vendor.pub'), 'utf8')).trim();
     // The secret needs an address in the catalog, before the process has its port.
     await this.writeCatalog('tls://127.0.0.1:1');
-    await this.#lic('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
+    await this.run('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
     await this.startOffice();
   }
 
-  async #lic(...args: readonly string[]): Promise<string> {
-    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: this.office });
-    if (code !== 0) throw new Error(`lic ${args.join(' ')} has failed: ${stdout}${stderr}`);
-    return stdout;
+  #start(...args: readonly string[]): RunningProcess {
+    return new RunningProcess(process.execPath, this.lic, ...args);
   }
 }

@@ -99,14 +99,15 @@ export async function builtPackage(format: PackageFormat): Promise<string> {
   return join(directory, ...readdirSync(directory));
 }
 
-/** The package that `npm run deb` makes at a commit of the history. It is kept in the cache. */
-export async function debOfCommit(commit: string): Promise<string> {
-  const script = 'npm run deb -- out && mv out/*.deb lic.deb';
+/** The package that `npm run deb` or `npm run rpm` makes at a commit of the history. It is kept in the cache. */
+export async function packageOfCommit(format: PackageFormat, commit: string): Promise<string> {
+  const file = `lic.${format}`;
+  const script = `npm run ${format} -- out && mv out/*.${format} ${file}`;
   // The package contains the Node that builds it.
-  const entry = await cached(`deb-${commit.slice(0, 7)}`, [commit, script, process.version], async (empty) => {
+  const entry = await cached(`${format}-${commit.slice(0, 7)}`, [commit, script, process.version], async (empty) => {
     const extract = `git -C '${repository}' archive ${commit} | tar -x`;
-    const tree = await madeOnce(`deb-${commit}`, (directory) => sh(`${extract} && ${script}`, directory));
-    cpSync(join(tree, 'lic.deb'), join(empty, 'lic.deb'));
+    const tree = await madeOnce(`${format}-${commit}`, (directory) => sh(`${extract} && ${script}`, directory));
+    cpSync(join(tree, file), join(empty, file));
   });
-  return join(entry, 'lic.deb');
+  return join(entry, file);
 }

@@ -8,6 +8,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { PackageFormat } from '../installed/artifacts.ts';
 import { debianArchive } from '../installed/debian-system.ts';
 import { Nspawn } from './nspawn.ts';
+import { systemRpm } from './packages.ts';
 import { block, blocks } from './page.ts';
 
 /** A Debian with `sudo`. The packages that the page installs are in apt's cache, since the machines have no route to a mirror. */
@@ -28,9 +29,9 @@ const podmanArchive = (): Promise<string> =>
 
 /** What this machine lacks to boot a {@link Machine}. Empty if it lacks nothing. */
 export const missingForMachines = (): string =>
-  spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl', 'rpmbuild']).status === 0
+  spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl', 'rpmbuild', 'dnf']).status === 0
     ? missingForNetworkLab()
-    : 'needs Debian with sudo, systemd-container, openssl and rpm';
+    : 'needs Debian with sudo, systemd-container, openssl, rpm and dnf';
 
 /** How a {@link Machine} is made. */
 export interface MachineOptions {
@@ -65,7 +66,7 @@ const masksOn = (root: string): string =>
 const home = '/home/licadmin';
 
 /** What an administrator's commands meet on RHEL: dnf and no apt, a shorter path in sudo, and another profile. */
-const likeRhel = `mv /usr/local/bin/dnf /usr/bin && rm /usr/bin/apt
+const likeRhel = `rm /usr/bin/apt
   echo 'Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin' >/etc/sudoers.d/path
   install -o licadmin -m 644 /dev/null ${home}/.bash_profile`;
 
@@ -109,7 +110,11 @@ export class Machine implements AsyncDisposable {
         `useradd --create-home --key HOME_MODE=0700 licadmin
         echo 'licadmin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/licadmin`,
       );
-      if (format === 'rpm') await machine.#inside('root', likeRhel);
+      if (format === 'rpm') {
+        await machine.put('system.rpm', await readFile(await systemRpm()));
+        await machine.#inside('root', likeRhel);
+        await machine.sh('sudo rpm -i system.rpm');
+      }
       return machine;
     } catch (error) {
       await machine[Symbol.asyncDispose]();

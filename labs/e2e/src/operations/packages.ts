@@ -27,3 +27,24 @@ export async function laterPackage(format: PackageFormat): Promise<string> {
   const script = `ln -s '${await builtPackage(format)}' built\n${repack[format]}`;
   return join(await madeOnce(`later-${format}`, (directory) => sh(script, directory)), 'later');
 }
+
+/** Debian's packages are not in rpm's database, so this one provides what RHEL's would, with the libraries of Node. */
+const systemSpec = `Name: system
+Version: 9
+Release: 1
+Summary: The packages of the system
+License: none
+BuildArch: noarch
+Provides: system-release, system-release(releasever) = 9, /bin/sh, coreutils, glibc-common, shadow-utils, util-linux
+$(rpm -qpR --dbpath "$PWD/database" built | grep -E '[.]so|^rtld' | sed 's/^/Provides: /')
+%description
+%files`;
+
+/** An RPM without files, with which `dnf` on Debian can resolve the requirements of lic's. */
+export async function systemRpm(): Promise<string> {
+  const script = `ln -s '${await builtPackage('rpm')}' built
+    echo "${systemSpec}" >system.spec
+    rpmbuild -bb system.spec -D "_topdir $PWD" -D "_dbpath $PWD/database"
+    mv RPMS/*/*.rpm system.rpm`;
+  return join(await madeOnce('system-rpm', (directory) => sh(script, directory)), 'system.rpm');
+}

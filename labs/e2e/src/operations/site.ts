@@ -65,10 +65,15 @@ export class Site implements AsyncDisposable {
     return this.servers[at];
   }
 
+  /** The text of each machine's /etc/hosts. */
+  get hosts(): string {
+    const lines = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
+    return `127.0.0.1 localhost\n${lines.join('')}`;
+  }
+
   /** Boots an empty machine. */
   async bootMachine(name: string): Promise<Machine> {
-    const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
-    const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
+    const machine = await Machine.boot(this.lab.host(name), this.hosts, this.#options);
     this.#machines.push(machine);
     const { format = 'deb' } = this.#options;
     await machine.put(packageFiles[format], await readFile(await builtPackage(format)));

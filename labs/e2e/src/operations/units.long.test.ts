@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { whyNotBuilt } from '@lic/support/build-release';
 import { previousRelease } from '@lic/support/releases';
 import { expect, it } from 'vitest';
-import { buildMsMax, debOfCommit } from '../installed/artifacts.ts';
+import { buildMsMax, packageOfCommit } from '../installed/artifacts.ts';
 import { whyNoDebian } from '../installed/debian-system.ts';
 import { Vendor } from '../setup/vendor.ts';
 import { missingForMachines } from './machine.ts';
@@ -23,7 +23,7 @@ it('upgrades the previous release after lic setup, and rolls back', { timeout },
   await using acme = await Vendor.make('acme');
   const server = await site.bootMachine('lic1');
   await site.publish('acme', acme);
-  await server.put('old.deb', await readFile(await debOfCommit(commit)));
+  await server.put('old.deb', await readFile(await packageOfCommit('deb', commit)));
   await server.sh(`sudo apt install -y ca-certificates ./old.deb
     sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
     sudo lic setup https://licenses.acme.example ${await acme.sell('example')} --servers lic1.example.com`);
