@@ -54,3 +54,32 @@ it.each([
   for (const command of commands)
     expect(ledger.prepare(encodeCommand({ at: atMs, ...command })) !== undefined).toBe(isAnnounced);
 });
+
+it('announces a regrouping of users, a raise and a reset by the sum of the records that they visit', () => {
+  const borrow = { longestSeconds: 86_400, countMax: 5 };
+  const fixture = new LedgerFixture([
+    { name: 'cad', count: 5_000, borrow },
+    { name: 'one', count: 1, lingerSeconds: 60 },
+    { name: 'own', count: 1, named: { changesMax: 0, per: 'day' } },
+  ]);
+  const client = fixture.client('a');
+  client.borrow('cad');
+  client.checkin(client.take('one'));
+  fixture.client('b').checkout('one', { waitMs: 1000 });
+  fixture.run({ kind: 'name', feature: 'own', user: 'ann' });
+  const otherRecords = 7;
+  for (let grants = 0; grants < quickRecordsMax - otherRecords; grants++) client.take('cad');
+  const keepingCase = 'policy: 1\nignoreCase: false';
+  const commands: Unstamped[] = [
+    policy,
+    { kind: 'policy', text: keepingCase, document: parsePolicy(keepingCase) },
+    { kind: 'raiseVersion', ledgerVersion: 16 },
+    { kind: 'resetTime', toMs: 0 },
+  ];
+  const announced = () =>
+    commands.map((command) => fixture.ledger.prepare(encodeCommand({ at: fixture.atMs, ...command })) !== undefined);
+  // A reset also visits the sessions.
+  expect(announced()).toEqual([false, false, false, true]);
+  client.take('cad');
+  expect(announced()).toEqual([false, true, true, true]);
+});

@@ -169,3 +169,38 @@ it('reads the changes of a record as they were written', () => {
     { seed: 1, numRuns: 50 },
   );
 });
+
+it('denies a waiting checkout once the list that excludes it is unknown again', () => {
+  const fixture = fixtureWith('exclude: [{ group: design }]');
+  fixture.client('holder').take('cad', { count: 3 });
+  fixture.client('ann').checkout('cad', { waitMs: 1000 });
+  const { events } = fixture.run({ ...members([]), isLast: false, isUnread: true });
+  expect(events).toMatchObject([{ kind: 'unqueued', denial: { code: 'EXCLUDED' } }]);
+});
+
+it('keeps a list complete through a change that is not marked as its last part', () => {
+  const fixture = fixtureWith('include: [{ group: design }]', 'ann');
+  fixture.run({ ...members(['bob']), isLast: false });
+  expect(['ann', 'bob'].map((user) => outcomeOf(fixture, user))).toEqual(['granted', 'granted']);
+});
+
+it('records an unchanged list only when it becomes complete', () => {
+  const fixture = new LedgerFixture(features);
+  const recorded = [false, true, true].map((isLast) => fixture.run({ ...members([]), isLast }).lines.length);
+  expect(recorded).toEqual([0, 1, 0]);
+});
+
+it("counts what a service holds for others toward its group's limit, once it is a member", () => {
+  const fixture = fixtureWith('max: [{ group: design, count: 1 }]', 'ann');
+  fixture.client('web', { user: 'web' }).take('cad', { user: 'cem' });
+  fixture.run(members(['web']));
+  expect(outcomeOf(fixture, 'ann')).toBe('MAX_REACHED');
+});
+
+it('admits a checkout that waits for the limit of a group that its user leaves', () => {
+  const fixture = fixtureWith('max: [{ group: design, count: 1 }]', 'ann', 'bob');
+  outcomeOf(fixture, 'ann');
+  fixture.client('bob', { user: 'bob' }).checkout('cad', { waitMs: 1000 });
+  fixture.run(members([], ['bob']));
+  expect([...fixture.ledger.queue('cad')]).toMatchObject([{ user: 'bob', limit: 'admitted' }]);
+});

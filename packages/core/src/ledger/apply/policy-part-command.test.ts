@@ -70,3 +70,10 @@ it('is refused at an earlier ledger version', () => {
   expect(fixture.reply(commands[0]!)).toMatchObject({ code: 'BAD_COMMAND' });
   expect(fixture.ledger.hash()).toBe(before);
 });
+
+it('keeps the stored parts when it rejects one that is out of order', () => {
+  const fixture = new LedgerFixture(features);
+  fixture.run(commands[0]!);
+  expect(fixture.reply(commands[2]!)).toMatchObject({ code: 'BAD_COMMAND' });
+  expect(fixture.reply(commands[1]!)).toEqual({ kind: 'ok' });
+});

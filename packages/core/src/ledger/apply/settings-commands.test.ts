@@ -79,3 +79,42 @@ it.each(['configure', 'prolongWait'] as const)('refuses `%s` at an earlier ledge
   const fixture = new LedgerFixture(features, { ledgerVersion: changedSettingsVersion - 1 });
   expect(fixture.reply({ kind, settings: hourly })).toMatchObject({ kind: 'rejected', code: 'BAD_COMMAND' });
 });
+
+it('changes the margin of borrows, and returns to the default without one', () => {
+  const fixture = new LedgerFixture(features);
+  for (const settings of [{ ...testSettings, borrowMarginMs: 5_000 }, testSettings]) {
+    fixture.run({ kind: 'configure', settings });
+    expect(fixture.ledger.summary().settings).toStrictEqual(settings);
+  }
+});
+
+it('counts the lease extension once in the shortest hold of the earlier settings', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+  fixture.run({ kind: 'extendLeases', byMs: 100_000 });
+  fixture.run({ kind: 'configure', settings: hourly });
+  expect(fixture.ledger.shortestHoldMs()).toBe(defaultHoldMs + 101_000);
+});
+
+it('can retire the earlier settings once only grants and queue entries with the new hold are left', () => {
+  const fixture = new LedgerFixture(features, { settings: hourly });
+  const { ledger } = fixture;
+  expect(ledger.canRetireSettings()).toBe(false);
+  const [ann, bob] = [fixture.client('ann'), fixture.client('bob')];
+  ann.take('cad', { count: 2 });
+  bob.checkout('cad', { count: 2, waitMs: 60_000 });
+  fixture.run({ kind: 'configure', settings: testSettings });
+  fixture.client('cem').take('quick');
+  fixture.client('dee').checkout('cad', { waitMs: 60_000 });
+  ann.goodbye();
+  expect(ledger.canRetireSettings()).toBe(false);
+  bob.goodbye();
+  expect(ledger.canRetireSettings()).toBe(true);
+});
+
+it('keeps the earlier settings while a grant of a removed feature is held', () => {
+  const fixture = new LedgerFixture(features, { settings: hourly });
+  fixture.client('ann').take('cad');
+  fixture.install(features.slice(1));
+  fixture.run({ kind: 'configure', settings: testSettings });
+  expect(fixture.ledger.canRetireSettings()).toBe(false);
+});

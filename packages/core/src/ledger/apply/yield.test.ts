@@ -59,6 +59,7 @@ describe('a ledger that yields to another instance', () => {
     meet('first');
     act('repair', server);
     act('rejoin', other);
+    meet('first');
     expect(fixture.ledger.summary().rivals).toMatchObject([{ server, instance: 'first', hasRejoined: false }]);
     act('rejoin', server);
     meet('first');
@@ -69,6 +70,13 @@ describe('a ledger that yields to another instance', () => {
     expect(fixture.ledger.summary().rivals).toMatchObject([{ server, instance: 'second', hasRejoined: false }]);
     fixture.run({ kind: 'recover', endsYielding: true });
     expect(fixture.ledger.summary().rivals).toEqual([]);
+  });
+
+  it('records no rival that comes with the end of the yielding', () => {
+    const fixture = new LedgerFixture(features);
+    const servers = fixture.ledger.license()!.servers.map(({ key }) => key);
+    fixture.run({ kind: 'yield', on: false, rival: { instance: 'other', servers, ...sameLeases } });
+    expect(fixture.ledger.summary()).toMatchObject({ isYielding: false, rivals: [] });
   });
 
   it("waits for its rival's seats by the longest leases that the rival has had", () => {

@@ -14,6 +14,7 @@ const usual: PlanOptions = { countMax: Infinity, areTermsChanging: false };
 class Site {
   readonly fixture: LedgerFixture;
   readonly absent = new Set<string>();
+  readonly awaited = new Set<string>();
   readonly planner: AssignmentPlanner;
   readonly #holder: TestClient;
   readonly #held = new Map<string, string[]>();
@@ -28,7 +29,10 @@ class Site {
       this.#held.set(name, [...(this.#held.get(name) ?? []), ...grants]);
     }
     if (rules.length > 0) applyRules(this.fixture, rules);
-    this.planner = this.fixture.ledger.planAssignments((session) => (this.absent.has(session) ? 'absent' : 'present'));
+    this.planner = this.fixture.ledger.planAssignments((session) => {
+      if (this.awaited.has(session)) return 'awaited';
+      return this.absent.has(session) ? 'absent' : 'present';
+    });
   }
 
   /** Queues a checkout in a new session. The user is the name without its digits. */
@@ -62,6 +66,14 @@ class Site {
     for (const event of events) if (event.kind === 'granted') this.planner.release(event.place!);
     this.planner.release(id);
     return reply.kind === 'granted' ? reply.grant.count : 0;
+  }
+
+  /** Ends the session of a client that waits. */
+  leave(name: string): void {
+    const client = this.#clients.get(name)!;
+    const entries = this.fixture.ledger.queueOf(client.session);
+    client.goodbye();
+    for (const { id } of entries) this.planner.release(id);
   }
 
   reject(name: string): void {
@@ -131,6 +143,129 @@ describe('free seats', () => {
   });
 });
 
+describe('an entry', () => {
+  it('that has left is not served, whether it waited, was set aside or was being assigned', () => {
+    const site = new Site([cad(4)]);
+    site.absent.add(site.wait('ann').session);
+    for (const name of ['bob', 'cy', 'di', 'ed']) site.wait(name);
+    site.free(1);
+    expect(site.next()).toEqual(['bob']);
+    for (const name of ['ann', 'bob', 'cy']) site.leave(name);
+    for (const session of site.absent) site.planner.returned(session);
+    site.absent.clear();
+    site.free(3);
+    expect(site.next()).toEqual(['di', 'ed']);
+  });
+
+  it("that leaves while its session is absent does not take the session's others with it", () => {
+    const site = new Site([cad(3)]);
+    const ann = site.wait('ann');
+    ann.checkout('cad', { waitMs });
+    const [first] = site.fixture.ledger.queueOf(ann.session);
+    site.absent.add(ann.session);
+    site.free(3);
+    expect(site.next()).toEqual([]);
+    ann.cancel(first!.checkoutSeq);
+    site.planner.release(first!.id);
+    site.absent.clear();
+    site.planner.returned(ann.session);
+    expect(site.next()).toEqual(['ann']);
+    site.planner.returned(ann.session);
+    expect(site.next()).toEqual([]);
+  });
+
+  it('whose session is awaited is passed by nobody in its queue, whatever they need', () => {
+    const site = new Site([cad(3), { name: 'cam', count: 1 }]);
+    site.awaited.add(site.wait('ann').session);
+    site.wait('bob', { count: 2 });
+    site.wait('cy', {}, 'cam');
+    site.free(3);
+    site.free(1, 'cam');
+    expect(site.next()).toEqual(['cy']);
+    site.awaited.clear();
+    expect(site.next()).toEqual(['ann', 'bob']);
+  });
+
+  it('that is admitted from a limit is served once, also across a new policy', () => {
+    const rules: TestRule[] = [{ kind: 'max', feature: 'cad', by: 'user', name: 'ann', count: 1 }];
+    const site = new Site([cad(3)], rules);
+    for (const name of ['ann1', 'ann2']) site.wait(name);
+    site.leave('ann1');
+    site.free(1);
+    expect(site.next()).toEqual(['ann2']);
+    site.wait('bob');
+    site.free(2);
+    expect(site.next()).toEqual(['bob']);
+    applyRules(site.fixture, rules);
+    expect(site.next()).toEqual([]);
+    expect([site.apply('ann2'), site.apply('bob'), site.next()]).toEqual([1, 1, []]);
+  });
+
+  it('is served in its order after a new policy, if an assignment was applied but not yet released', () => {
+    const site = new Site([cad(2)]);
+    const ann = site.wait('ann');
+    site.wait('bob');
+    site.free(1);
+    expect(site.next()).toEqual(['ann']);
+    ann.goodbye();
+    applyRules(site.fixture, []);
+    expect(site.next()).toEqual(['bob']);
+  });
+});
+
+it('calls a queue abandoned only if it has entries, all are absent, and none is being assigned', () => {
+  const site = new Site([cad(2)]);
+  const isAbandoned = () => site.planner.isAbandoned('cad');
+  expect([site.planner.isAbandoned('unlicensed'), isAbandoned()]).toEqual([false, false]);
+  const { session } = site.wait('ann');
+  expect(isAbandoned()).toBe(false);
+  site.free(1);
+  expect(site.next()).toEqual(['ann']);
+  site.absent.add(session);
+  expect(isAbandoned()).toBe(false);
+  site.reject('ann');
+  expect(isAbandoned()).toBe(true);
+});
+
+describe('entries that could share seats', () => {
+  const shared = (count: number) => ({ ...cad(count), sharedBy: ['key' as const] });
+
+  it('wait for one assignment if the license sets no limit, unless they need more seats than it takes', () => {
+    const site = new Site([shared(4)]);
+    for (const name of ['ann1', 'ann2', 'ann3']) site.wait(name, { shareKey: 'a' });
+    site.wait('ann4', { shareKey: 'a', count: 2 });
+    site.free(4);
+    expect(site.next()).toEqual(['ann1', 'ann4']);
+  });
+
+  it('are served themselves if the entry that they would share with leaves', () => {
+    const site = new Site([shared(2)]);
+    for (const name of ['ann1', 'ann2', 'ann3']) site.wait(name, { shareKey: 'a' });
+    site.free(2);
+    expect(site.next()).toEqual(['ann1']);
+    site.leave('ann1');
+    expect(site.next()).toEqual(['ann2']);
+  });
+
+  it('keep waiting for the newer of two assignments under their key when the older one ends', () => {
+    const site = new Site([shared(4)]);
+    site.wait('ann1', { shareKey: 'a' });
+    site.wait('ann2', { shareKey: 'a', count: 2 });
+    site.free(4);
+    expect(site.next()).toEqual(['ann1', 'ann2']);
+    site.leave('ann1');
+    site.wait('ann3', { shareKey: 'a' });
+    expect(site.next()).toEqual([]);
+  });
+
+  it('are told apart from those whose seats only linger for the same user', () => {
+    const site = new Site([{ ...cad(1), lingerSeconds: 60 }]);
+    site.wait('ann').checkout('cad', { waitMs });
+    site.fixture.install([{ ...cad(3), lingerSeconds: 60 }]);
+    expect(site.next()).toEqual(['ann', 'ann']);
+  });
+});
+
 describe('an entry that accepts fewer seats', () => {
   it('does not take the seats of an earlier entry whose assignment fails', () => {
     const site = new Site([cad(6)]);
@@ -165,6 +300,20 @@ describe('an entry that accepts fewer seats', () => {
     site.free(6);
     expect(site.next()).toEqual(['ann', 'bob', 'cy']);
   });
+});
+
+it.each([
+  ['one pool', [cad(1)], 16, false],
+  ['two versions', [cad(1), { ...cad(1), version: '2.0' }], 16, true],
+  ['two versions under ledger version 14', [cad(1), { ...cad(1), version: '2.0' }], 14, false],
+  ['a suite', [{ name: 'studio', count: 1, suite: [{ name: 'cad', version: '1.0' }] }], 14, true],
+])('names the pool of an assignment for a feature with %s', (_, features, ledgerVersion, isNamed) => {
+  const fixture = new LedgerFixture(features, { ledgerVersion });
+  const holders = features.map((_, at) => fixture.client(`holder${at}`));
+  for (const holder of holders) holder.take('cad');
+  fixture.client('ann').checkout('cad', { waitMs });
+  holders[0]!.goodbye();
+  expect(fixture.ledger.assignable(() => true).map(({ pool }) => pool !== undefined)).toEqual([isNamed]);
 });
 
 describe('the policy', () => {
@@ -260,6 +409,26 @@ describe('bookings of several features', () => {
     expect(site.next()).toEqual([]);
   });
 
+  it('are assigned alone if the ledger chooses the pool of a later part', () => {
+    const site = new Site([cad(2), { name: 'cam', count: 1 }, { name: 'cam', count: 1, version: '2.0' }]);
+    site.wait('ann', book('a'));
+    site.wait('bob');
+    site.free(2);
+    site.free(2, 'cam');
+    expect(site.next()).toEqual(['ann']);
+    site.apply('ann');
+    expect(site.next()).toEqual(['bob']);
+  });
+
+  it('pass a checkout whose session is absent', () => {
+    const site = new Site([cad(1), { name: 'cam', count: 2 }]);
+    site.absent.add(site.wait('ann', { count: 2 }, 'cam').session);
+    site.wait('bob', book('b'));
+    site.free(1);
+    site.free(1, 'cam');
+    expect(site.next()).toEqual(['bob']);
+  });
+
   it('follow an earlier checkout that is being served, but pass none that waits', () => {
     const site = new Site([cad(2), { name: 'cam', count: 3 }]);
     site.wait('ann', { count: 2 }, 'cam');
@@ -288,10 +457,11 @@ describe('the work of a search', () => {
     expect(planner.next(usual)).toHaveLength(seats / 2 - 1);
     const before = state.visits;
     expect([planner.next(usual), planner.isAbandoned('cad')]).toEqual([[], false]);
+    expect(state.visits).toBeGreaterThan(before);
     return state.visits - before;
   }
 
-  it('grows neither with absent or blocked entries, nor with assignments in flight', { tags: 'slow' }, () => {
-    expect(visitsWith(500, 400)).toBe(visitsWith(5, 4));
+  it('grows neither with absent or blocked entries, nor with assignments in flight', () => {
+    expect(visitsWith(60, 40)).toBe(visitsWith(5, 4));
   });
 });

@@ -2,7 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { licenseLimits } from '../../license/license.ts';
 import { recoverVersion, serviceLimitsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import { type CheckoutOptions, LedgerFixture, secretHash, type TestClient } from '../testing/ledger-fixture.ts';
+import {
+  type CheckoutOptions,
+  LedgerFixture,
+  secretHash,
+  type TestClient,
+  type TestFeature,
+} from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
 
 const { bookingsPerKeyMax, endsPerCommandMax, featuresPerCheckoutMax, smallGrantsPerSessionMax } = ledgerLimits;
 const cad = { name: 'cad', count: 1 };
@@ -85,5 +92,40 @@ describe('if more is due than one command ends', () => {
     fixture.run({ kind: 'tick' });
     expect([...fixture.ledger.endingGrants()]).toHaveLength(grants.length - 2);
     expect(fixture.ledger.grantsOf(ann.session).filter(({ state }) => state === 'active')).toEqual([]);
+  });
+});
+
+describe('the number of checkouts that fit', () => {
+  function fitting(features: readonly TestFeature[], ledgerVersion: number): number {
+    const ann = new LedgerFixture(features, { ledgerVersion }).client('ann');
+    let count = 0;
+    while (count < 100 && ann.checkout('cad', { waitMs: 1000 }).kind !== 'denied') count++;
+    return count;
+  }
+  const plenty = { name: 'cad', count: 1000 };
+
+  it('rises with the ledger version, in a session and in a queue', () => {
+    lowerLimits({
+      smallGrantsPerSessionMax: 5,
+      grantsPerSessionMax: 7,
+      smallQueuePerFeatureMax: 1,
+      queuePerFeatureMax: 2,
+    });
+    const versions = [serviceLimitsVersion - 1, serviceLimitsVersion];
+    expect(versions.map((version) => fitting([plenty], version))).toEqual([5, 7]);
+    expect(versions.map((version) => fitting([cad], version))).toEqual([2, 3]);
+  });
+
+  // The limit decides about denials, so all servers of a ledger version must compute the same one.
+  it.each<[string, TestFeature[], number]>([
+    ['a plain grant', [plenty], 321],
+    ['vendor data of any feature', [{ name: 'cam', count: 1, vendorData: '€€' }, plenty], 344],
+    ['a grant from a suite', [{ name: 'all', count: 1000, suite: [{ name: 'cad', version: '1.0' }] }], 382],
+  ])('in a session follows the size of %s in a resume', (_, features, bytes) => {
+    const counts = [3 * bytes - 1, 3 * bytes].map((listedGrantsBytesMax) => {
+      lowerLimits({ listedGrantsBytesMax });
+      return fitting(features, serviceLimitsVersion);
+    });
+    expect(counts).toEqual([2, 3]);
   });
 });

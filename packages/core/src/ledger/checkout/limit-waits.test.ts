@@ -1,9 +1,10 @@
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { ledgerLimits } from '../contract/limits.ts';
+import { describe, expect, it } from 'vitest';
 import type { LedgerReply } from '../contract/replies.ts';
 import { createLedger } from '../create-ledger.ts';
 import { type CheckoutOptions, LedgerFixture, secretHash, type TestFeature } from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
 import { applyRules, newClient, serveQueues, type TestRule } from '../testing/policy-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
 
 const wait = { waitMs: 600_000 };
 const cad = { name: 'cad', count: 10 };
@@ -244,9 +245,7 @@ describe('a checkout that waits for a limit', () => {
   });
 
   it('has limits of its own, and takes none of the places in the queue', () => {
-    const real = { ...ledgerLimits };
-    onTestFinished(() => void Object.assign(ledgerLimits, real));
-    Object.assign(ledgerLimits, { limitWaitersPerUserMax: 2, limitWaitersPerFeatureMax: 3, queuePerFeatureMax: 1 });
+    lowerLimits({ limitWaitersPerUserMax: 2, limitWaitersPerFeatureMax: 3, queuePerFeatureMax: 1 });
     const { ask, hold, setRules } = siteWith([team(1)], [{ ...cad, count: 1 }]);
     hold('ann');
     const askAll = (...users: string[]): string => users.map((user) => ask(user, wait)).join();
@@ -266,5 +265,218 @@ describe('a checkout that waits for a limit', () => {
     expect([...copy.queue('cad')].map(({ limit }) => limit)).toEqual(['admitted', 'admitted', 'waiting']);
     expect([...copy.queue('cad')]).toEqual([...fixture.ledger.queue('cad')]);
     expect(copy.hash()).toBe(fixture.ledger.hash());
+  });
+});
+
+describe('a limit with room', () => {
+  it("keeps it for the earlier waiter, when a later one's other limit frees", () => {
+    const { ask, hold, queue } = siteWith([team(3), eachUser(2)]);
+    const checkIn = hold('bob');
+    hold('bob');
+    ask('ann', { ...wait, count: 2 });
+    ask('bob', wait);
+    expect(queue()).toEqual(['ann 2 waiting', 'bob 1 waiting']);
+    checkIn();
+    expect(queue()).toEqual(['ann 2 admitted', 'bob 1 waiting']);
+  });
+
+  it('is not taken by a waiter that has just passed its own limit, while an earlier one needs more', () => {
+    const ofProject: TestRule = { feature: 'cad', kind: 'max', by: 'project', name: 'p', count: 1 };
+    const { ask, hold, queue } = siteWith([team(3), ofProject]);
+    hold('ann', { count: 2 });
+    const checkIn = hold('cem', { project: 'p' });
+    ask('ann', { ...wait, count: 2 });
+    ask('bob', { ...wait, project: 'p' });
+    checkIn();
+    expect(queue()).toEqual(['ann 2 waiting', 'bob 1 waiting']);
+  });
+
+  it('admits no waiter whose lower limit has filled up meanwhile', () => {
+    const ofProject: TestRule = { feature: 'cad', kind: 'max', by: 'project', name: 'p', count: 1 };
+    const { ask, hold, queue } = siteWith([team(2), ofProject]);
+    const checkInAnn = hold('ann', { count: 2 });
+    ask('bob', { ...wait, project: 'p' });
+    const checkInCem = hold('cem', { project: 'p' });
+    checkInAnn();
+    expect(queue()).toEqual(['bob 1 waiting']);
+    checkInCem();
+    expect(queue()).toEqual(['bob 1 admitted']);
+  });
+
+  it('goes to the waiter before a request of the command in which an earlier wait times out', () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(3)]);
+    hold('ann');
+    ask('ann', { waitMs: 1000, count: 3 });
+    ask('ann', wait);
+    fixture.atMs += 1000;
+    expect([ask('ann'), ask('ann')]).toEqual(['granted', 'MAX_REACHED']);
+    expect(queue()).toEqual(['ann 1 admitted']);
+  });
+
+  it('is named when a wait behind an earlier waiter times out', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(3)]);
+    hold('ann');
+    ask('ann', { ...wait, count: 3 });
+    ask('ann', { waitMs: 1000 });
+    expect(fixture.pass(1000).events).toMatchObject([{ denial: { code: 'WAIT_OVER', rule: { where: 'line 1' } } }]);
+  });
+});
+
+describe('an admitted checkout', () => {
+  it('keeps only its own seats from later requests, and none once it has left', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(2)], [{ ...cad, count: 4 }]);
+    const checkIn = hold('ann', { count: 2 });
+    const ann = newClient(fixture, 'ann');
+    ann.checkout('cad', { ...wait, count: 2 });
+    checkIn();
+    expect([ask('bob'), ask('cem', { count: 2 }), ask('dee')]).toEqual(['granted', 'NO_SEATS', 'granted']);
+    ann.goodbye();
+    expect(ask('eve', { count: 2 })).toBe('granted');
+  });
+
+  it('does not open the pool while another checkout waits in the queue', () => {
+    const { fixture, ask, hold, setRules } = siteWith([{ ...eachUser(1), name: 'ann' }], [{ ...cad, count: 3 }]);
+    const checkIn = hold('ann');
+    ask('ann', wait);
+    const bob = newClient(fixture, 'bob');
+    bob.checkout('cad', { ...wait, count: 3 });
+    checkIn();
+    setRules([]);
+    expect(ask('cem')).toBe('NO_SEATS');
+    bob.goodbye();
+    expect([ask('cem', { count: 2 }), ask('dee')]).toEqual(['granted', 'NO_SEATS']);
+  });
+
+  it('gives its place among the waiters back when it is served or leaves', () => {
+    lowerLimits({ limitWaitersPerUserMax: 1 });
+    const { fixture, ask, hold, served } = siteWith([eachUser(1)]);
+    const checkIn = hold('ann');
+    const leaving = newClient(fixture, 'ann');
+    leaving.checkout('cad', wait);
+    leaving.goodbye();
+    expect(ask('ann', wait)).toBe('queued');
+    checkIn();
+    expect(ask('ann', wait)).toBe('QUEUE_FULL');
+    served();
+    expect(ask('ann', wait)).toBe('queued');
+  });
+});
+
+describe('a waiter', () => {
+  const booking = secretHash('job');
+  const holders = ({ ledger }: LedgerFixture): string[] =>
+    [...ledger.grants()].filter(({ booked }) => booked === undefined).map(({ user }) => user);
+
+  it('cannot be assigned', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(1)]);
+    hold('ann');
+    ask('ann', wait);
+    const [waiter] = fixture.ledger.queue('cad');
+    expect(fixture.reply({ kind: 'assign', entry: waiter!.id, epoch: 1 })).toMatchObject({ code: 'NO_SEATS' });
+  });
+
+  it('is denied if another part of its booking is unlicensed', () => {
+    const { ask, hold } = siteWith([eachUser(1)]);
+    hold('ann');
+    const more = [{ feature: 'unlicensed', count: 1 }];
+    expect(ask('ann', { ...wait, book: true, booking, more })).toBe('UNKNOWN_FEATURE');
+  });
+
+  it('is denied once a new policy makes its limit too low for it', () => {
+    const { ask, hold, queue, setRules } = siteWith([eachUser(2)]);
+    hold('ann');
+    ask('ann', { ...wait, count: 2 });
+    setRules([eachUser(1)]);
+    expect(queue()).toEqual([]);
+  });
+
+  it('counts each part of its booking against the limit of their common suite', () => {
+    const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1.0', tokens: 2 }));
+    const { fixture, ask, hold, queue } = siteWith([eachUser(5, 'pool')], [{ name: 'pool', count: 20, tokens }]);
+    const checkIn = hold('ann');
+    expect(ask('ann', { ...wait, book: true, booking, more: [{ feature: 'mesh', count: 1 }] })).toBe('queued');
+    expect(queue()).toEqual(['ann 1 waiting', 'ann 1 waiting']);
+    checkIn();
+    expect(serveQueues(fixture)).toHaveLength(1);
+    expect(fixture.pool('pool')?.inUse).toBe(4);
+  });
+
+  it('draws from a booking that is made later, in order of arrival, and not while checkouts are closed', async () => {
+    const { fixture, ask, hold, queue } = siteWith([team(1)]);
+    const checkIn = hold('ann');
+    ask('ann', { ...wait, book: true, booking });
+    const bob = newClient(fixture, 'bob');
+    bob.checkout('cad', { ...wait, booking });
+    ask('ann', { ...wait, booking });
+    checkIn();
+    serveQueues(fixture);
+    expect([holders(fixture), queue()]).toEqual([['bob'], ['ann 1 waiting']]);
+    fixture.run({ kind: 'yield', on: true });
+    bob.goodbye();
+    expect(holders(fixture)).toEqual([]);
+    fixture.run({ kind: 'yield', on: false });
+    expect([holders(fixture), queue()]).toEqual([['ann'], []]);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('takes a place in a share that became free while checkouts were closed', async () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { shareKey: 'a' });
+    ask('ann', { ...wait, shareKey: 'a' });
+    fixture.run({ kind: 'yield', on: true });
+    checkIn();
+    expect(queue()).toEqual(['ann 1 waiting']);
+    fixture.run({ kind: 'yield', on: false });
+    expect(queue()).toEqual([]);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('still shares a seat after a new policy, once the waiter before it has left', async () => {
+    const { fixture, ask, hold, queue, setRules } = siteWith(
+      [eachUser(1)],
+      [{ ...cad, sharedBy: ['key'], sharersMax: 2 }],
+    );
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { shareKey: 'a' });
+    const leaving = newClient(fixture, 'ann');
+    leaving.checkout('cad', { ...wait, shareKey: 'a' });
+    ask('ann', { ...wait, shareKey: 'a' });
+    setRules([team(5), eachUser(1)]);
+    leaving.goodbye();
+    checkIn();
+    expect([holders(fixture), queue()]).toEqual([['ann', 'ann'], []]);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it("shares a seat as soon as its own limit counts that seat, through another of its user's checkouts", () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'] }]);
+    hold('cem', { shareKey: 'a' });
+    const checkIn = hold('ann', { shareKey: 'own' });
+    for (const shareKey of ['a', 'b', 'a']) ask('ann', { ...wait, shareKey });
+    checkIn();
+    expect([holders(fixture), queue()]).toEqual([['cem', 'ann', 'ann'], ['ann 1 waiting']]);
+  });
+
+  it('shares only a seat that is large enough, or as much of its count as the share has', () => {
+    const { ask, hold, queue, fixture } = siteWith([eachUser(3)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('ann', { shareKey: 'a', count: 2 });
+    hold('ann', { shareKey: 'b' });
+    const checkIn = hold('cem', { shareKey: 'a' });
+    ask('ann', { ...wait, shareKey: 'a', count: 3 });
+    ask('ann', { ...wait, shareKey: 'a', count: 3, countMin: 2 });
+    checkIn();
+    expect(queue()).toEqual(['ann 3 waiting']);
+    expect([...fixture.ledger.grants()].at(-1)).toMatchObject({ user: 'ann', count: 2 });
+  });
+
+  it('that came first gets the free place in a share', () => {
+    const { ask, hold, queue } = siteWith([team(1)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { shareKey: 'a' });
+    ask('bob', { ...wait, shareKey: 'a' });
+    ask('ann', { ...wait, shareKey: 'a', version: '1.0' });
+    checkIn();
+    expect(queue()).toEqual(['ann 1 waiting']);
   });
 });

@@ -20,6 +20,13 @@ it.each([1, size - 1, 7, 491])('behaves like a sorted array while items come and
     expect(expected.filter((one, index) => list.indexOf(one) !== index)).toEqual([]);
     expect(expected.filter((one, index) => list.after(one) !== expected[index + 1])).toEqual([]);
     expect([list.has(item), list.after(item)]).toEqual([present.has(item), expected.find((one) => one > item)]);
+    const above = [...list.lastWhile((one) => one > 100)];
+    expect(above.join()).toBe(
+      expected
+        .filter((one) => one > 100)
+        .reverse()
+        .join(),
+    );
     expect([list.length, list.first(), list.last(300).join()]).toEqual([
       expected.length,
       expected[0],

@@ -2,6 +2,7 @@ import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
 
 type Per = 'day' | 'month';
 
@@ -153,4 +154,61 @@ it('refunds units to the meter to which a reset has moved them', () => {
   expect(fixture.pool('render')).toMatchObject({ inUse: 4 });
   fixture.run({ kind: 'return', borrow: sessionId('ann-1') });
   expect(fixture.pool('render')).toMatchObject({ inUse: 0 });
+});
+
+describe('units that a reset has moved', () => {
+  const cad: TestFeature = { name: 'cad', count: 3, metered: 'day' };
+  const consume = (fixture: LedgerFixture, count: number) =>
+    fixture.client(`c${fixture.index}`).consume('cad', { count });
+
+  /** The units that can still be used. */
+  function useUp(fixture: LedgerFixture): number {
+    let units = 0;
+    while (units < 20 && consume(fixture, 1).kind === 'consumed') units++;
+    return units;
+  }
+
+  it.each<[string, TestFeature, number]>([
+    ['its count', cad, 0],
+    ['its count and overdraft', { ...cad, overdraft: 2 }, 4],
+  ])('count on the next day as far as the real day exceeds %s', (_, feature, left) => {
+    const fixture = new LedgerFixture([feature]);
+    consume(fixture, 3);
+    fixture.step(10 * dayMs, 'accepted');
+    consume(fixture, 3);
+    fixture.reset(10 * dayMs);
+    fixture.pass(dayMs);
+    expect(useUp(fixture)).toBe(left);
+    fixture.pass(dayMs);
+    expect(useUp(fixture)).toBe(3 + (feature.overdraft ?? 0));
+  });
+
+  it('stay in their day if a license that began during that day allows them', () => {
+    const fixture = new LedgerFixture([cad]);
+    consume(fixture, 3);
+    fixture.step(10 * dayMs, 'accepted');
+    consume(fixture, 2);
+    fixture.reset(10 * dayMs);
+    fixture.install([{ ...cad, count: 5, startsAt: new Date(startMs + hourMs).toISOString() }]);
+    fixture.pass(dayMs);
+    expect(useUp(fixture)).toBe(5);
+  });
+
+  it('never include those of a total, which has no periods', () => {
+    const fixture = new LedgerFixture([{ ...cad, metered: 'once' }]);
+    fixture.step(10 * dayMs, 'accepted');
+    consume(fixture, 2);
+    fixture.reset(10 * dayMs);
+    expect(useUp(fixture)).toBe(1);
+  });
+
+  it('are all that a day counts if its own meter was dropped, because there were too many past ones', () => {
+    lowerLimits({ pastMetersMax: 0 });
+    const fixture = new LedgerFixture([cad]);
+    consume(fixture, 1);
+    fixture.step(10 * dayMs, 'accepted');
+    consume(fixture, 2);
+    fixture.reset(10 * dayMs);
+    expect(useUp(fixture)).toBe(1);
+  });
 });

@@ -1,0 +1,57 @@
+import { expect, it } from 'vitest';
+import { parsePolicy } from '../../policy/parse-policy.ts';
+import { manyKeysVersion } from '../contract/ledger-versions.ts';
+import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
+
+function site(ledgerVersion: number = manyKeysVersion) {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
+  const text = 'policy: 1\nignoreCase: true';
+  return {
+    fixture,
+    add: (name: string) => fixture.reply({ kind: 'userAdd', users: [{ name, key: `key-${fixture.index}` }] }).kind,
+    remove: (name: string) => fixture.run({ kind: 'userRemove', names: [name] }),
+    ignoreCase: () => fixture.run({ kind: 'policy', text, document: parsePolicy(text) }),
+    names: () => fixture.ledger.personalKeys().map(({ name }) => name),
+  };
+}
+
+it.each([
+  [manyKeysVersion - 1, ['ann']],
+  [manyKeysVersion, ['ann', 'bob']],
+])('limits the current and the former keys under ledger version %i', async (ledgerVersion, current) => {
+  lowerLimits({ smallPersonalKeysMax: 1, personalKeysMax: 2, smallFormerPersonalKeysMax: 1, formerPersonalKeysMax: 2 });
+  const { fixture, add, remove, names } = site(ledgerVersion);
+  add('first');
+  remove('first');
+  for (const name of ['ann', 'bob', 'cem']) add(name);
+  expect(names()).toEqual(current);
+  for (const name of current) remove(name);
+  expect(fixture.ledger.formerPersonalKeys().map(({ name }) => name)).toEqual(current);
+  await expectRestoredServersAgree(fixture);
+});
+
+it('removes nobody by a spelling that could mean two people, unless the ledger version removes both', () => {
+  const left = [15, 16].map((ledgerVersion) => {
+    const { add, remove, ignoreCase, names } = site(ledgerVersion);
+    for (const name of ['Ann', 'ann']) add(name);
+    ignoreCase();
+    remove('ANN');
+    return names();
+  });
+  expect(left).toEqual([[], ['Ann', 'ann']]);
+});
+
+it('lets a removed spelling mean another one only once its key is forgotten', () => {
+  lowerLimits({ formerPersonalKeysMax: 1 });
+  const { add, remove, ignoreCase, names } = site();
+  for (const name of ['Ann', 'ann', 'bob']) add(name);
+  remove('Ann');
+  ignoreCase();
+  remove('Ann');
+  expect(names()).toEqual(['ann', 'bob']);
+  remove('bob');
+  remove('Ann');
+  expect(names()).toEqual([]);
+});
