@@ -1,5 +1,6 @@
 import { allSteps } from '@lic/core/internal';
 import { LedgerFixture } from '@lic/core/internal/testing';
+import type { Query } from '@lic/protocol';
 import { expect, it, vi } from 'vitest';
 import { grantPage, queuePage } from './seat-pages.ts';
 
@@ -69,4 +70,37 @@ it('a walk through the personal keys meets a name once although its key is repla
   const names: string[] = [];
   for (const { name } of fixture.ledger.walkPersonalKeys()) if (names.push(name) === 1) add('ann', 'ann-2');
   expect(names).toEqual(['ann', 'bob']);
+});
+
+it('a page of the queue marks those who wait for a limit, and a sorted one has no cursor', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+  const rules = [{ line: 1, feature: 'cad', kind: 'max', by: 'user', name: '*', count: 1 } as const];
+  fixture.run({ kind: 'policy', text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules } });
+  for (const [at, user] of ['ann', 'ann', 'bob'].entries())
+    fixture.client(`c${at}`, { user }).checkout('cad', { waitMs: 60_000 });
+  const page = (query: Partial<Query<'queue'>>) =>
+    allSteps(queuePage(fixture.ledger, { ...query, verb: 'queue' }, reader));
+  expect(page({}).rows.map(({ user, isAtLimit }) => [user, isAtLimit])).toEqual([
+    ['bob', undefined],
+    ['ann', true],
+  ]);
+  expect(page({ limit: 1, sort: 'user' })).not.toHaveProperty('rest');
+  expect(() => page({ from: '0-0', sort: 'user' })).toThrow('"from" works only with the default order');
+});
+
+it('pages of grants with `from` go on from the held to the borrowed ones, without counts', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 9, borrow: { longestSeconds: 3600, countMax: 9 } }]);
+  for (const user of ['ann', 'bob']) fixture.client(user, { user }).borrow('cad');
+  fixture.client('cy', { user: 'cy' }).take('cad');
+  const page = (query: Partial<Query<'grants'>>) =>
+    allSteps(
+      grantPage({ ledger: fixture.ledger, activity: undefined }, { ...query, verb: 'grants', limit: 1 }, reader),
+    );
+  const first = page({});
+  const second = page({ from: first.rest });
+  const third = page({ from: second.rest });
+  expect([first, second, third].flatMap(({ rows }) => usersOf(rows))).toEqual(['cy', 'ann', 'bob']);
+  expect([first.counts?.all, second.counts, third.rest]).toEqual([3, undefined, undefined]);
+  expect(page({ user: 'nobody' })).toEqual({ rows: [], total: 0 });
+  expect(() => page({ after: '0-0', sort: 'user' })).toThrow('"after" works only with the default order');
 });

@@ -1,4 +1,4 @@
-import { LedgerFixture } from '@lic/core/internal/testing';
+import { LedgerFixture, sessionId } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
@@ -64,4 +64,117 @@ it('waits up to a minute while clients are backlogged, since the head may be amo
 
 it('assigns nothing while checkouts are halted, and continues within a second afterwards', async () => {
   expect(await servedPastHead(0, 5_500)).toBe(6_000);
+});
+
+/** An assigner past its wait for the head of the queue, whose commands commit only when a test says so. */
+async function settledAssigner() {
+  const world = createVirtualWorld({ seed: 1 });
+  const fixture = queuedFixture();
+  const { ledger } = fixture;
+  const table = new SessionTable({ userOf: () => undefined });
+  const conditions = { isHalted: false, areInFlight: false, isFailing: false };
+  const commits: (() => void)[] = [];
+  const assigner = new SeatAssigner({
+    runtime: world.runtime('server'),
+    logger: silentLogger,
+    ledger,
+    table,
+    clock: { stampMs: () => ledger.summary().licenseTimeMs },
+    ruleChanges: conditions,
+    signerGuard: { admits: () => true },
+    isHalted: () => conditions.isHalted,
+    isOverloaded: () => false,
+    propose: async (command) => {
+      if (conditions.isFailing) throw new Error('no quorum');
+      await new Promise<void>((resolve) => commits.push(resolve));
+      const result = fixture.run(command);
+      assigner.applied(result.events);
+      return result;
+    },
+  });
+  const wasDelayedAtFirst = assigner.isDelayed;
+  const pass = (forMs = 1) => world.run({ forMs });
+  await pass(1_000);
+  const bind = (name: string, epoch = 1): ClientLink => {
+    const link = { isOpen: true } as ClientLink;
+    table.bind(sessionId(name), link, epoch);
+    assigner.bound(sessionId(name));
+    return link;
+  };
+  const commit = () => {
+    for (const resolve of commits.splice(0)) resolve();
+    return pass();
+  };
+  const holders = () => [...ledger.grants()].map(({ user }) => user);
+  return { fixture, assigner, conditions, commits, wasDelayedAtFirst, pass, bind, commit, holders };
+}
+
+it('says that seats are delayed only while it waits for more than a commit', async () => {
+  const { assigner, conditions, wasDelayedAtFirst, pass, bind } = await settledAssigner();
+  expect([wasDelayedAtFirst, assigner.isDelayed]).toEqual([true, false]);
+  for (const condition of ['isHalted', 'areInFlight'] as const) {
+    conditions[condition] = true;
+    expect(assigner.isDelayed).toBe(true);
+    conditions[condition] = false;
+  }
+  await assigner.whileResuming(sessionId('other'), async () => expect(assigner.isDelayed).toBe(true));
+  expect(assigner.isDelayed).toBe(false);
+  conditions.isFailing = true;
+  bind('head');
+  await pass();
+  expect(assigner.isDelayed).toBe(true);
+  conditions.isFailing = false;
+  await pass(100);
+  expect(assigner.isDelayed).toBe(false);
+});
+
+it('keeps the seat until the last of several resumes is over, and then passes a session that is not bound', async () => {
+  const { assigner, commits, bind, commit, holders } = await settledAssigner();
+  const resume = () => {
+    let end = (): void => {};
+    const resumed = assigner.whileResuming(sessionId('head'), () => new Promise((resolve) => (end = resolve)));
+    return () => {
+      end();
+      return resumed;
+    };
+  };
+  const [endFirst, endSecond] = [resume(), resume()];
+  bind('second');
+  await endFirst();
+  expect(commits).toEqual([]);
+  await endSecond();
+  await commit();
+  expect(holders()).toEqual(['user-second']);
+});
+
+it('assigns again after the ledger has rejected an assignment for an earlier connection', async () => {
+  const { fixture, assigner, bind, commit, holders } = await settledAssigner();
+  const link = bind('head');
+  expect(assigner.linkBeingServed(sessionId('head'))).toBe(link);
+  fixture.client('head').resume('again', 1, 1);
+  bind('head', 2);
+  await commit();
+  expect(holders()).toEqual([]);
+  await commit();
+  expect([holders(), assigner.linkBeingServed(sessionId('head'))]).toEqual([['user-head'], undefined]);
+});
+
+it('gives the seat to the next entry as soon as the one that is being assigned leaves', async () => {
+  const { fixture, assigner, commits, bind } = await settledAssigner();
+  bind('head');
+  bind('second');
+  assigner.applied(fixture.run({ kind: 'reclaim', session: sessionId('head'), silentMs: 3_600_000 }).events);
+  expect(commits).toHaveLength(2);
+});
+
+it('counts a seat once when its assignment is applied, before the proposal has resolved', async () => {
+  const { fixture, assigner, commits, bind } = await settledAssigner();
+  bind('head');
+  bind('second');
+  const [entry] = fixture.ledger.queueOf(sessionId('head'));
+  assigner.applied(fixture.run({ kind: 'assign', entry: entry!.id, epoch: 1 }).events);
+  const [grant] = fixture.ledger.grants();
+  fixture.run({ kind: 'revoke', grants: [grant!.id], reason: '' });
+  assigner.applied(fixture.run({ kind: 'settle', grants: [grant!.id] }).events);
+  expect(commits).toHaveLength(2);
 });

@@ -86,3 +86,10 @@ it.each([
   for (; shares.mayWait('10.0.0.1', 'compare'); taken++) shares.applied(queued('a'));
   expect(taken).toBe(0.9 * places);
 });
+
+it('keeps a configured share of the queue while an upgrade is held', () => {
+  const shares = new AddressShares(ledgerOf([], serviceLimitsVersion - 1), { clientLimits: { waitingPerAddress: 2 } });
+  shares.bound('a', '10.0.0.1');
+  shares.applied(queued('a'));
+  expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
+});
