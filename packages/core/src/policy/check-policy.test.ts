@@ -329,6 +329,31 @@ it('only warns of rules without effect under this license, since a larger one ma
   ]);
 });
 
+it.each([
+  ['an "include" list of its users', 'compare: { include: [{ group: d }], max: [{ user: web, count: 5 }] }'],
+  ['the same for its group', 'compare: { include: [{ group: d }], max: [{ group: e, count: 5 }] }'],
+  ['a limit for each user', "'*': { max: [{ user: '*', count: 2 }] }", 'compare: { max: [{ user: web, count: 5 }] }'],
+  [
+    "each feature's limit for each user",
+    "'*': { max: [{ user: web, count: 4 }] }",
+    ...['compare', 'render', 'view'].map((name) => `${name}: { max: [{ user: '*', count: 2 }] }`),
+  ],
+  ['a limit for each member of its group', "compare: { max: [{ user: '*', count: 2 }, { group: e, count: 5 }] }"],
+])("accepts a limit on a service's account beside %s", (_, ...lines) => {
+  expect(checkPolicy(policy(...lines), features)).toMatchObject([
+    { isRemark: true, message: expect.stringContaining('except for a service') },
+  ]);
+});
+
+it("refuses a limit on a service's account that the limit of its group undercuts", () => {
+  const lines = [
+    "'*': { max: [{ user: '*', count: 2 }, { group: e, count: 3 }] }",
+    'compare: { max: [{ user: eve, count: 5 }] }',
+  ];
+  const errors = checkPolicy(policy(...lines), features).filter(({ isRemark }) => isRemark !== true);
+  expect(errors).toMatchObject([{ line: 6, cause: { code: 'LIMIT_REDUNDANT', values: { limit: 3 } } }]);
+});
+
 it('allows access rules but no seat rules for a metered feature', () => {
   const metered = [...features, { name: 'pages', version: '1.0', count: 100, metered: 'month' }] as LicenseFeature[];
   const said = (line: string) => checkPolicy(policy(line), metered).map(({ message }) => message);

@@ -29,9 +29,17 @@ it.each([
     { otherLine: 5, kind: 'exclude', subject: 'covered' },
     ['exclude: [{ host: "*" }]', 'max: [{ user: "*", count: 1 }]'],
   ],
-  ['SUBJECT_NOT_INCLUDED', { otherLine: 5 }, ['include: [{ user: bob }]', 'max: [{ user: ann, count: 1 }]']],
+  [
+    'SUBJECT_NOT_INCLUDED',
+    { otherLine: 5, except: 'service' },
+    ['include: [{ user: bob }]', 'max: [{ user: ann, count: 1 }]'],
+  ],
   ['LIMIT_REDUNDANT', { otherLine: 6, limit: 1 }, ['max:', '- { group: team, count: 1 }', '- { user: ann, count: 2 }']],
-  ['LIMIT_OUT_OF_REACH', { total: 2 }, ['max: [{ user: "*", count: 1 }, { group: team, count: 3 }]']],
+  [
+    'LIMIT_OUT_OF_REACH',
+    { total: 2, except: 'service' },
+    ['max: [{ user: "*", count: 1 }, { group: team, count: 3 }]'],
+  ],
   [
     'RESERVATION_OVER_LIMIT',
     { otherLine: 5, usable: 1 },
@@ -60,7 +68,7 @@ it('accepts reservations that exceed the seats, with a remark', () => {
 
 it('tolerates the error that a rule has in the active policy, but not another', () => {
   const policyWith = (rule: string) =>
-    parsePolicy(`policy: 1\nfeatures: { cad: { ${rule}, max: [{ user: ann, count: 1 }] } }`);
+    parsePolicy(`policy: 1\nfeatures: { cad: { ${rule}, reserve: [{ user: ann, count: 1 }] } }`);
   const [active, changed] = [policyWith('exclude: [{ user: ann }]'), policyWith('include: [{ user: bob }]')];
   const areRemarks = [active, changed].map((policy) => checkPolicy(policy, features, { active })[0]?.isRemark);
   expect(areRemarks).toEqual([true, undefined]);

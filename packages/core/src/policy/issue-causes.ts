@@ -1,15 +1,18 @@
 /** The line of the rule that another rule conflicts with. */
 type OtherLine = { readonly otherLine: number };
 
+/** Set if a `max` rule still has an effect on a service's account, where it counts the seats of all its users. */
+type ServiceException = { readonly except?: 'service' };
+
 /** The values of each code of a policy's issue. docs/reference/administration-requests.md explains them. */
 interface ValuesByCode {
   readonly POLICY_TOO_LONG: { readonly chars: number; readonly charsMax: number };
   readonly DUPLICATE_RULE: OtherLine;
   readonly SUBJECT_EXCLUDED: OtherLine & { readonly kind: string; readonly subject: 'same' | 'covered' };
-  readonly SUBJECT_NOT_INCLUDED: OtherLine;
+  readonly SUBJECT_NOT_INCLUDED: OtherLine & ServiceException;
   readonly LIST_REPLACED: { readonly kind: string };
-  readonly LIMIT_REDUNDANT: OtherLine & { readonly limit?: number };
-  readonly LIMIT_OUT_OF_REACH: { readonly total: number };
+  readonly LIMIT_REDUNDANT: OtherLine & ServiceException & { readonly limit?: number };
+  readonly LIMIT_OUT_OF_REACH: ServiceException & { readonly total: number };
   readonly RESERVATION_OVER_LIMIT: Partial<OtherLine> & { readonly usable: number };
   readonly RESERVATION_NOT_MET: { readonly feature: string; readonly unreserved: number };
 }
@@ -33,6 +36,7 @@ export function policyCauseText(
   { lineOf = (line) => line, fileName = 'the file' }: PolicyCauseTextOptions = {},
 ): string {
   const line = (otherLine: number): string => `line ${lineOf(otherLine)}`;
+  const except = 'except' in values ? ', except for a service that checks out for other users' : '';
   switch (code) {
     case 'POLICY_TOO_LONG':
       return `${fileName} has ${values.chars} characters, but at most ${values.charsMax} are allowed.`;
@@ -43,15 +47,15 @@ export function policyCauseText(
       return `${line(values.otherLine)} excludes ${subject}, so this rule never matches: "${values.kind}" takes precedence.`;
     }
     case 'SUBJECT_NOT_INCLUDED':
-      return `the "include" list starting at ${line(values.otherLine)} does not contain this subject, so this rule never matches.`;
+      return `the "include" list starting at ${line(values.otherLine)} does not contain this subject, so this rule never matches${except}.`;
     case 'LIST_REPLACED':
       return `each feature has its own "${values.kind}" list, which replaces this one, so this rule never matches.`;
     case 'LIMIT_REDUNDANT':
       return values.limit === undefined
-        ? `${line(values.otherLine)} and the limits of the other features are at least as strict, so this limit is never reached.`
-        : `${line(values.otherLine)} already limits them to ${values.limit}, so this limit is never reached.`;
+        ? `${line(values.otherLine)} and the limits of the other features are at least as strict, so this limit is never reached${except}.`
+        : `${line(values.otherLine)} already limits them to ${values.limit}, so this limit is never reached${except}.`;
     case 'LIMIT_OUT_OF_REACH':
-      return `the limits of its members allow ${values.total} in total, so this limit can never be reached.`;
+      return `the limits of its members allow ${values.total} in total, so this limit can never be reached${except}.`;
     case 'RESERVATION_OVER_LIMIT':
       return values.otherLine === undefined
         ? `the limits of its members allow ${values.usable} in total, so the rest of the reservation is never used.`

@@ -15,6 +15,11 @@ const lists = {
   borrow: { include: 'includeBorrow', exclude: 'excludeBorrow' },
 } as const;
 
+/** A `max` rule on a service's account counts the seats of its users. `include` and `*` rules ignore that account. */
+function mayCapService({ kind, by, name }: SubjectRule): boolean {
+  return kind === 'max' && dimensionOf[by] === 'user' && name !== '*';
+}
+
 /**
  * Finds rules that contradict each other or can never match. It looks rules up by hash, since a policy may have 20 000
  * of them.
@@ -61,14 +66,23 @@ export class RuleConflicts {
 
   /** Why a rule can never match, or contradicts another; undefined if it does neither. */
   problemOf(rule: SubjectRule): PolicyIssueCause | undefined {
+    if (mayCapService(rule)) return this.#excluded(rule) ?? this.#redundant(rule, (other) => other.name !== '*');
     return this.#excluded(rule) ?? this.#notIncluded(rule) ?? this.#limited(rule);
   }
 
-  /** Reports a group's `max` that its members' own limits keep out of reach. It is no error, since the group may grow. */
+  /**
+   * Reports a `max` rule that has no effect, but is no error: it may be meant for a service, or its group may grow until
+   * the members' own limits reach it.
+   */
   remarkOn(rule: SubjectRule): PolicyIssueCause | undefined {
+    if (!mayCapService(rule)) return this.#outOfReach(rule);
+    const cause = this.#notIncluded(rule) ?? this.#redundant(rule) ?? this.#outOfReach(rule);
+    return cause && ({ ...cause, values: { ...cause.values, except: 'service' } } as PolicyIssueCause);
+  }
+
+  #outOfReach(rule: SubjectRule): PolicyIssueCause | undefined {
     const total = rule.kind === 'max' ? this.#shortfallTotal(rule) : undefined;
-    if (total === undefined) return undefined;
-    return { code: 'LIMIT_OUT_OF_REACH', values: { total } };
+    return total === undefined ? undefined : { code: 'LIMIT_OUT_OF_REACH', values: { total } };
   }
 
   /** Reports a rule whose subject is excluded. It never matches, because `exclude` takes precedence. */
@@ -155,13 +169,18 @@ export class RuleConflicts {
   /**
    * Reports a `max` rule as redundant if another one applies to its whole subject, and is higher neither than the rule
    * nor than the `*` limit that the rule replaces.
+   *
+   * @param isCompared Selects the other rules.
    */
-  #redundant(rule: SubjectRule): PolicyIssueCause | undefined {
+  #redundant(
+    rule: SubjectRule,
+    isCompared: (other: SubjectRule) => boolean = () => true,
+  ): PolicyIssueCause | undefined {
     const lowest = Math.min(rule.count!, this.#maxDefaults.replacedBy(rule));
     const stricterIn = (feature: string) =>
       this.#max
         .covering(feature, rule)
-        .find((other) => other !== rule && other.count! <= lowest && this.#isForEach(other, rule));
+        .find((other) => other !== rule && isCompared(other) && other.count! <= lowest && this.#isForEach(other, rule));
     const features = rule.feature === '*' ? [] : ['*'];
     const other = [rule.feature, ...features].map(stricterIn).find((one) => one !== undefined);
     if (other !== undefined) return { code: 'LIMIT_REDUNDANT', values: { otherLine: other.line, limit: other.count! } };

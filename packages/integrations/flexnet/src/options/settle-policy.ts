@@ -35,7 +35,8 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
     const issues = check(written, features ?? permissiveLicense(draft));
     // A group's limit that its members can't reach takes effect once the group grows.
     const isLeftOut = ({ isRemark, cause }: PolicyIssue): boolean =>
-      isRemark !== true || (features === undefined && cause?.code !== 'LIMIT_OUT_OF_REACH');
+      isRemark !== true ||
+      (cause?.code !== 'LIMIT_OUT_OF_REACH' && (features === undefined || isOnlyForServices(cause)));
     const removed = new Set<number>();
     for (const issue of issues.filter((one) => isLeftOut(one) && usableSeats(one) === 0)) {
       const { line } = issue;
@@ -67,6 +68,11 @@ export function settlePolicy(groups: Groups, draft: PolicyDraft, { features, add
         for (const from of rule.lines) addNote(from, remarkText(rule, issue, written));
     return written.text;
   }
+}
+
+/** In FlexNet, no limit applies to the checkouts that an account makes for other users. */
+function isOnlyForServices(cause: PolicyIssue['cause']): boolean {
+  return cause !== undefined && 'except' in cause.values;
 }
 
 /** The seats of a reservation that its subject's limits allow, if the issue is that it has more. Otherwise 0. */
