@@ -7,7 +7,7 @@ import { ok, rejected } from '../contract/replies.ts';
 import { nameOf, noSeatText } from '../denials/named-user-denials.ts';
 import { isSameUser, noteOffer } from '../pools/holders.ts';
 import { chooseSeat, type NoSeat, nameSeat, type SeatChoice } from '../pools/named-seat-assignment.ts';
-import { holderOfUser, isNamed, type NamedPool, seatOf } from '../pools/named-users.ts';
+import { holderOfUser, isNamed, type NamedPool, namedKey, seatOf } from '../pools/named-users.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { viewNamedSeat } from '../state/record-views.ts';
@@ -34,6 +34,7 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   // The change may serve queued checkouts, or make them unservable.
   const holder = user === undefined ? undefined : holderOfUser(pool, user);
   if (holder !== undefined) noteOffer(state, holder);
+  if (user !== undefined) state.limitShares.noteChange(pool, namedKey(pool, user));
   state.features.get(pool.featureName)!.queue.mayHaveStranded = true;
   sweep(state, ledgerLimits.endsPerCommandMax);
   return ok;

@@ -165,6 +165,34 @@ describe('a checkout that waits for a limit', () => {
     expect(queue()).toEqual(['ann 1 waiting', 'ann 1 waiting']);
   });
 
+  it("shares the named seat that its user's earlier checkout gets, up to the limit of sharers", () => {
+    const named: TestFeature = { ...cad, named: { changesMax: 0, per: 'day' }, sharersMax: 2 };
+    const { fixture, queue } = siteWith([{ ...eachUser(1), name: 'service' }], [named]);
+    fixture.run({ kind: 'name', feature: 'cad', user: 'ann' });
+    const service = newClient(fixture, 'service');
+    const ofBob = service.take('cad', { user: 'bob' });
+    for (const user of ['ann', 'Ann', 'ann']) service.checkout('cad', { ...wait, user });
+    service.checkin(ofBob);
+    expect([...fixture.ledger.grants()].map(({ user }) => user)).toEqual(['ann', 'Ann']);
+    expect(queue()).toEqual(['ann 1 waiting']);
+    service.checkin([...fixture.ledger.grants()][0]!.id);
+    expect(queue()).toEqual([]);
+  });
+
+  it('shares a named seat only while its user owns it', () => {
+    const named: TestFeature = { ...cad, named: { changesMax: 0, per: 'day' }, sharersMax: 2 };
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [named, { ...cad, version: '99.0' }]);
+    fixture.run({ kind: 'name', feature: 'cad', user: 'ann' });
+    const checkIn = hold('ann');
+    hold('ann');
+    ask('ann', wait);
+    fixture.run({ kind: 'name', feature: 'cad', free: 'ann' });
+    checkIn();
+    expect(queue()).toEqual(['ann 1 waiting']);
+    fixture.run({ kind: 'name', feature: 'cad', user: 'ann' });
+    expect(queue()).toEqual([]);
+  });
+
   it("shares no seat that would exceed its own user's limit", () => {
     const { ask, hold, queue, served } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'] }]);
     const checkIn = hold('ann', { shareKey: 'first' });

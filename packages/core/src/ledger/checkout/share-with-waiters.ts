@@ -3,6 +3,9 @@ import { exceededAt, type Reached } from '../policy/max-rules.ts';
 import type { Part } from '../pools/claims.ts';
 import { isFloating } from '../pools/free-seats.ts';
 import { holderKey } from '../pools/holders.ts';
+import { ownSeat } from '../pools/named-seat-assignment.ts';
+import { isNamed, seatOf } from '../pools/named-users.ts';
+import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Sharer } from '../state/limit-shares.ts';
 import type { QueuedCheckout, Source } from '../state/records.ts';
@@ -64,7 +67,14 @@ function barringLimit(state: LedgerState, waiter: QueuedCheckout, { pool, key }:
 function sharedParts(state: LedgerState, waiter: QueuedCheckout): readonly Part[] {
   return openSourcesFor(state, waiter)
     .map((source) => ({ source, count: Math.min(waiter.count, sharedSeats(source, waiter)) }))
-    .filter(({ source, count }) => isFloating(source.pool) && count >= waiter.countMin);
+    .filter(({ source, count }) => count >= waiter.countMin && mayUse(state, source, waiter));
+}
+
+/** A named seat is shared only by its owner, up to the license's limit of simultaneous uses. */
+function mayUse(state: LedgerState, source: Source, waiter: QueuedCheckout): boolean {
+  const { pool } = source;
+  if (!isNamed(pool)) return isFloating(pool);
+  return seatOf(pool, identityOf(waiter).user) !== undefined && ownSeat(state, [source], waiter) !== undefined;
 }
 
 function sharedSeats(source: Source, waiter: QueuedCheckout): number {

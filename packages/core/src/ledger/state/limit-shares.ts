@@ -81,7 +81,10 @@ export class LimitShares {
     if (isParked) sharer.candidates.delete(waiter);
   }
 
-  /** Must be called when a share gains or loses a member. `limits`: the keys of the limits that count a new member. */
+  /**
+   * Must be called when a share gains or loses a member, or its user gets a named seat. `limits`: the keys of the limits
+   * that count a new member.
+   */
   noteChange(pool: Pool, key: string, limits: readonly string[] = []): void {
     const sharer = this.#sharers.get(idOf(pool, key));
     if (sharer === undefined) return;

@@ -225,6 +225,23 @@ export const limitShareStepArbitrary = fc
   )
   .map((step): Step => ({ ...step, version: undefined, more: [], booking: undefined, waitMs: 60_000, isProper: true }));
 
+/** Owners of named seats wait for `max` rules, often through a service, while they borrow and lose their seats. */
+export const namedLimitStepArbitrary = fc
+  .tuple(
+    fc.oneof(
+      { weight: 20, arbitrary: stepLike(namedFeature, { ...usual, kind: contending }) },
+      { weight: 4, arbitrary: namedStepArbitrary },
+      { weight: 2, arbitrary: stepLike(namedFeature, borrowing) },
+      { weight: 1, arbitrary: stepsOfKind('snapshot' as const, 'cancel' as const) },
+      { weight: 2, arbitrary: stepLike(namedFeature, { ...drawnPolicy, policy: tightPolicyArbitrary }) },
+    ),
+    holderArbitrary,
+  )
+  .map(([step, holder]): Step => {
+    const plain = { version: undefined, count: 1 as const, countMin: undefined, more: [], booking: undefined };
+    return { ...step, ...plain, holder, waitMs: 60_000, isProper: true };
+  });
+
 /** Steps of all kinds, among many steps and resets of license time. */
 export const timeStepArbitrary = fc.oneof(
   { weight: 3, arbitrary: stepArbitrary },

@@ -82,7 +82,9 @@ export class ReferenceModel extends ModelSpellings {
   /** The earliest checkout that waits for a limit, and can join a share without exceeding any, does so. */
   #shareWithWaiter(): boolean {
     for (const entry of this.outside)
-      for (const pool of this.open(entry).filter((one) => !isNamed(one))) {
+      for (const pool of this.open(entry)) {
+        const isOwner = this.nameOf(pool, this.userOf(entry)) !== undefined;
+        if (isNamed(pool) && (!isOwner || this.ownSeat([pool], entry) === undefined)) continue;
         const share = this.openShare(pool, entry);
         const count = share === null ? 0 : Math.min(entry.count, Math.floor(this.shareSeats(share) / pool.price));
         if (count < (entry.countMin ?? entry.count) || this.exceeded(pool, { ...entry, count }) !== undefined) continue;
