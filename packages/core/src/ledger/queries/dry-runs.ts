@@ -43,7 +43,7 @@ export interface DryRunViews {
   returnsLeftAfter(borrow: string): number | Rejection | undefined;
   /** O(grants and borrows of the pool). */
   previewName(change: NameChange): NamePreview | Rejection;
-  /** O(grants + queue entries). */
+  /** O(keys + grants + queue entries). */
   previewKeyRemoval(names: readonly string[]): KeyRemovalPreview;
   /** The number of queued checkouts that were made without a personal key. O(queue entries). */
   queuedWithLicenseKey(): number;
@@ -86,7 +86,7 @@ function previewName(state: LedgerState, change: NameChange): NamePreview | Reje
 
 function previewKeyRemoval(state: LedgerState, names: readonly string[]): KeyRemovalPreview {
   const removed = new Set(names.flatMap((name) => state.personalKeys.removedWith(name)).map(({ name }) => name));
-  const users = new Set([...removed].map((name) => userKey(state, name)));
+  const users = state.personalKeys.removedUsers(state.seatNames, removed);
   const isAffected = ({ session, holder }: Grant | QueuedCheckout): boolean =>
     session.hasPersonalKey === true &&
     (removed.has(session.user) || (holder?.via !== undefined && users.has(userKey(state, holder.user))));

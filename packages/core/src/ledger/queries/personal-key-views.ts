@@ -1,6 +1,7 @@
 import { allSteps } from '../../steps/all-steps.ts';
 import type { PersonalKeyView, PersonalKeyViews, UserHoldings } from '../contract/personal-keys.ts';
 import type { GrantView, NamedSeatView } from '../contract/views.ts';
+import { userKey } from '../pools/holders.ts';
 import { identityOf } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { type StoredKey, standingOf } from '../state/personal-key-table.ts';
@@ -61,14 +62,19 @@ function* holdingsOfUsers(
 ): Generator<void, ReadonlyMap<string, UserHoldings>> {
   const found = new Map<string, Tally>();
   const byName = new Map<string, Tally>();
+  const byUser = new Map<string, Tally>();
   for (const name of names) {
     yield;
     const key = state.personalKeys.canonical(name);
     const tally = found.get(key) ?? { seats: 0, activeGrants: [], borrows: [], namedSeats: [] };
     found.set(key, tally);
     byName.set(name, tally);
+    byUser.set(userKey(state, name), tally);
   }
-  const heldBy = (user: string) => found.get(state.personalKeys.canonical(user));
+  // Seats ignore case by default, and keys don't. So a spelling without a key of its own counts for its user's key.
+  const heldBy = (user: string): Tally | undefined =>
+    found.get(state.personalKeys.canonical(user)) ??
+    (state.personalKeys.of(user).length === 0 ? byUser.get(userKey(state, user)) : undefined);
   for (const grant of state.grants.walk()) {
     for (const held of new Set([heldBy(identityOf(grant).user), heldBy(grant.session.user)])) {
       if (held === undefined) continue;

@@ -83,14 +83,18 @@ function policyDenial(
   name: string,
   requester: RequesterAttributes,
 ): Denial | undefined {
-  const { display, address, ...who } = requester;
+  const { display, address, user, via, ...who } = requester;
   const envelope = { at: state.timeMs, session: '', seq: 1, awaited: 1, attempt: 1, epoch: 0 };
-  const command: CheckoutCommand = { kind: 'checkout', ...envelope, feature: name, count: 1, display, address };
+  const command: CheckoutCommand = { kind: 'checkout', ...envelope, feature: name, count: 1, display, address, user };
   const feature = state.features.get(name);
   // A feature that is metered, or has no seats now, never reaches the policy stage. Only its access rules can be judged.
   if (feature === undefined || denyUnlicensedSeats(state, command, feature, anyNeed) !== undefined)
     return denyAccess(policy.evaluate(name, requester), command);
-  const session = openedSession(state, { secretHash: '', ...who }, { serial: 0, id: '', attempt: 1 });
+  const session = openedSession(
+    state,
+    { secretHash: '', user: via ?? user, ...who },
+    { serial: 0, id: '', attempt: 1 },
+  );
   const candidates = narrowByPolicy(state, session, command, feature, anyNeed);
   return 'code' in candidates ? candidates : undefined;
 }

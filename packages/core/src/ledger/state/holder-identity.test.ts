@@ -7,7 +7,7 @@ import { applyRules, serveQueues, type TestRule } from '../testing/policy-fixtur
 const features: readonly TestFeature[] = [
   { name: 'cad', count: 10 },
   { name: 'one', count: 1 },
-  { name: 'named', count: 2, named: { changesMax: 0, per: 'day' } },
+  { name: 'named', count: 2, named: { changesMax: 0, per: 'day' }, borrow: { longestSeconds: 7200, countMax: 2 } },
   { name: 'shared', count: 2, sharedBy: ['user'], lingerSeconds: 60 },
   { name: 'pages', count: 10, metered: 'once' },
 ];
@@ -51,6 +51,24 @@ describe('rules', () => {
     ['a reservation serves its user', [rule('reserve', 'user', 'bob', 8)], [ok, ok, 'RESERVED', ok, ok]],
   ])('%s', (_, rules, expected) => {
     expect(start(rules).outcomes('cad', ['ann', 'ann', 'ann', 'bob', 'bob'])).toEqual(expected);
+  });
+
+  it.each([
+    [rule('exclude', 'user', 'web'), out],
+    [rule('max', 'group', 'services', 1), max],
+  ])("explains the verdict of a rule on the service's account: $kind", (only, code) => {
+    const { fixture, outcomes } = start([only]);
+    expect(outcomes('cad', ['bob', 'ann']).at(-1)).toBe(code);
+    const requester = { ...recorded, product: '', display: '', address: '' };
+    expect(fixture.ledger.explainPolicy('cad', requester)).toMatchObject({ allowed: false, code, rule: { line: 1 } });
+  });
+
+  it("counts a named seat once for its user, across the service and the user's own borrow", () => {
+    const limits = [rule('max', 'user', '*', 1), rule('max', 'user', 'web', 1)];
+    const { fixture, outcomes } = start(limits.map((one) => ({ ...one, feature: 'named' })));
+    expect(fixture.client('laptop', { user: 'Ann' }).borrow('named')).toMatchObject({ kind: 'borrowed' });
+    expect(outcomes('named', ['ann', 'ANN', 'bob'])).toEqual([ok, ok, max]);
+    expect(fixture.ledger.poolsOf('named')).toMatchObject([{ inUse: 1 }]);
   });
 
   it("defaults the user and the project to the session's, each on its own", () => {
@@ -189,5 +207,28 @@ describe('personal keys', () => {
     expect(outcomes('cad', ['ann'], 'web-key')).toEqual(['granted']);
     fixture.run({ kind: 'userRemove', names: ['web'] });
     expect(states()).toEqual(Array(4).fill('ending'));
+  });
+
+  it("previews that a service's seats stay if their user keeps a key under another spelling", () => {
+    const { fixture, service, outcomes } = startWithKeys(true);
+    fixture.run({ kind: 'userAdd', users: [{ name: 'Ann', key: 'second-key' }] });
+    outcomes('one', ['ann'], 'web-key');
+    service.checkout('one', { user: 'ann', credential: 'web-key', waitMs: 1000 });
+    for (const [name, affected] of [['Ann', 0] as const, ['ann', 1] as const]) {
+      const { grantsEnding, queuedDenied } = fixture.ledger.previewKeyRemoval([name]);
+      const { events } = fixture.run({ kind: 'userRemove', names: [name] });
+      const happened = ['ending', 'unqueued'].map((kind) => events.filter((event) => event.kind === kind).length);
+      expect([grantsEnding.length, queuedDenied, ...happened]).toEqual(Array(4).fill(affected));
+    }
+  });
+
+  it('lists what a removed user keeps under any spelling, unless that spelling has a key of its own', () => {
+    const { fixture, outcomes } = startWithKeys(true);
+    outcomes('named', ['Ann'], 'web-key');
+    fixture.run({ kind: 'userRemove', names: ['ann'] });
+    const held = () => fixture.ledger.holdingsOfUsers(['ann']).get('ann');
+    expect(held()).toMatchObject({ seats: 1, namedSeats: [{ user: 'Ann' }] });
+    fixture.run({ kind: 'userAdd', users: [{ name: 'Ann', key: 'second-key' }] });
+    expect(held()).toMatchObject({ seats: 0, namedSeats: [] });
   });
 });

@@ -46,7 +46,7 @@ export class PersonalKeyTable {
   readonly #formerBySpelling = new Map<string, number>();
   readonly #ledgerVersion: () => number;
   #names: UserNames | undefined;
-  /** The result of `#removedUsers`, until the keys or the spellings change. Derived. */
+  /** The result of `removedUsers`, until the keys or the spellings change. Derived. */
   #removed: { readonly names: SeatNames; readonly users: ReadonlySet<string> } | undefined;
   readonly #sum = new MultisetHash();
   readonly #hash = new RecordHash();
@@ -85,8 +85,16 @@ export class PersonalKeyTable {
 
   /** Whether the user has had a key, and has none now. All spellings that are one user of seats count. */
   isRemoved(user: string, names: SeatNames): boolean {
-    if (this.#removed?.names !== names) this.#removed = { names, users: this.#removedUsers(names) };
+    if (this.#removed?.names !== names) this.#removed = { names, users: this.removedUsers(names) };
     return this.#removed.users.has(seatName(names, user));
+  }
+
+  /** The `seatName` of each removed user, supposing that the names in `leaving` are removed too. O(keys). */
+  removedUsers(names: SeatNames, leaving: ReadonlySet<string> = new Set()): ReadonlySet<string> {
+    const gone = [...this.former.values()].map(({ name }) => name).concat([...leaving]);
+    const users = new Set(gone.map((name) => seatName(names, name)));
+    for (const { name } of this.current.values()) if (!leaving.has(name)) users.delete(seatName(names, name));
+    return users;
   }
 
   canonical(name: string): string {
@@ -150,12 +158,6 @@ export class PersonalKeyTable {
   /** False under ledger versions that remove keys together if the policy ignores case. */
   #keepsSpellingsApart(): boolean {
     return this.#ledgerVersion() >= foldedNamesVersion;
-  }
-
-  #removedUsers(names: SeatNames): ReadonlySet<string> {
-    const users = new Set([...this.former.values()].map(({ name }) => seatName(names, name)));
-    for (const { name } of this.current.values()) users.delete(seatName(names, name));
-    return users;
   }
 
   #spellingOf(name: string): string {
