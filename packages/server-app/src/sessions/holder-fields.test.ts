@@ -71,6 +71,17 @@ it("shows in a denial the seats of the request's user, and of no other user of t
   expect(await service.link.next('denied')).toMatchObject(denied);
 });
 
+it("names the request's user in the denial of a limit, although the policy compares another spelling", async () => {
+  const policy = { domains: ['EXAMPLE'], features: { cad: { max: [{ user: '*', count: 1 }] } } };
+  const triad = await TestTriad.start({ features, policy });
+  const service = await triad.client('web');
+  await service.hold({ user: 'ann' });
+  const denied = { denial: { message: expect.stringContaining('user ann ') } };
+  expect(await service.checkout({ user: 'Ann' })).toMatchObject(denied);
+  await service.checkout({ user: 'EXAMPLE\\ann', waitMs: 1_000 });
+  expect(await service.link.next('denied')).toMatchObject(denied);
+});
+
 it('removes one user of a service, which keeps its session and its other seats', async () => {
   const triad = await TestTriad.start({ features });
   const service = await triad.client('web');

@@ -43,6 +43,16 @@ it('closes the connection after it has denied a queued checkout of a removed key
   expect(ann.link.pushed('denied')).toHaveLength(1);
 });
 
+it("shows a person's key no other holder, also if a repeated request names that holder", async () => {
+  const { triad, ann } = await start();
+  await ann.hold();
+  await (await triad.client('bob')).hold();
+  const sent = ann.sendCheckout();
+  await sent.wait();
+  const repeated = await ann.ask({ ...checkout, seq: 2, user: 'bob' });
+  expect(repeated).toMatchObject({ denial: { code: 'NO_SEATS', holders: [{ user: 'ann' }, { user: '***' }] } });
+});
+
 it('keeps the seat of a key that has expired, but not a session that holds nothing', async () => {
   const { triad, ann } = await start();
   const grant = await ann.hold();

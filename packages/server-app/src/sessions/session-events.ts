@@ -188,7 +188,8 @@ export class SessionEvents {
       requester: ledger.session(session),
       items: [entry],
     });
-    link.send(deniedMessage({ seq: checkoutSeq, claimed: entry, seesNames }, { epoch, denial: shown }));
+    const answered = { seq: checkoutSeq, claimed: entry, userKey: ledger.userKey, seesNames };
+    link.send(deniedMessage(answered, { epoch, denial: shown }));
     this.#parts.keys.denied(link, denial);
   }
 

@@ -133,8 +133,10 @@ export class SessionService {
     const { id, seq, session } = message;
     // A first request that is denied leaves no session that would say who asked.
     const requester = ('opening' in message ? message.opening : undefined) ?? ledger.session(session);
+    // The ledger answers a repeat with the stored denial, and does not check again whom the key may name.
+    const mayName = link.personalKey === undefined || ledger.personalKeyBy?.(link.personalKey)?.isService === true;
     const claimed = requester && {
-      user: namesIn(message).user ?? requester.user,
+      user: (mayName ? namesIn(message).user : undefined) ?? requester.user,
       host: requester.host,
       via: requester.user,
     };
@@ -151,7 +153,7 @@ export class SessionService {
     this.#components.lastChance.denied(denial.code);
     const request = { session, requester, items: isSeatRequest(message) ? itemsOf(message) : [] };
     return replyMessage(
-      { id, seq, claimed, seesNames },
+      { id, seq, claimed, userKey: ledger.userKey, seesNames },
       { ...reply, denial: this.#components.withTimes(denial, request) },
     );
   }

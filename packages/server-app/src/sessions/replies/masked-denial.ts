@@ -11,19 +11,25 @@ import { masked } from './masked.ts';
 /** The names that a client has claimed. Nothing proves them, so they reveal no other name. */
 export type Claimed = Pick<HolderView, 'user' | 'host' | 'via'>;
 
+/** See `Ledger.userKey`. */
+export type UserKey = (user: string) => string;
+
 /**
  * Masks every name in a denial that the client has not claimed itself. Counts, times, and the line and kind of a rule
  * stay.
+ *
+ * @param userKey Gives the spelling that a rule has for a user.
  */
-export function maskedDenial(denial: Denial, claimed: Claimed | undefined): Denial {
-  return maskHolders(maskRule(denial, claimed), claimed);
+export function maskedDenial(denial: Denial, claimed: Claimed | undefined, userKey: UserKey = (user) => user): Denial {
+  return maskHolders(maskRule(denial, claimed, userKey), claimed);
 }
 
-function maskRule(denial: Denial, claimed: Claimed | undefined): Denial {
+function maskRule(denial: Denial, claimed: Claimed | undefined, userKey: UserKey): Denial {
   const { rule, message } = denial;
   if (rule?.source !== 'policy') return denial;
+  const users = [claimed?.user, claimed?.via].flatMap((user) => (user === undefined ? [] : [user, userKey(user)]));
   const isClaimed = (name: string, by: string | undefined): boolean =>
-    ((by === 'user' || by === 'host') && name === claimed?.[by]) || (by === 'user' && name === claimed?.via);
+    (by === 'host' && name === claimed?.host) || (by === 'user' && users.includes(name));
   const shown = (name: string, by: string | undefined): string =>
     name === '*' || isClaimed(name, by) ? name : masked.user;
   const text = withMaskedRuleSubject(rule.text, shown);

@@ -3,7 +3,7 @@ import { wordedDenial, wordedRefusal } from '@lic/core/internal/ledger';
 import type { ServerMessage, WireGrant, WireQueuePlace } from '@lic/protocol/internal';
 import { errorReply } from '../../edge/clients/refusals.ts';
 import { notesMax } from '../holds/ending-grants.ts';
-import { type Claimed, maskedDenial } from './masked-denial.ts';
+import { type Claimed, maskedDenial, type UserKey } from './masked-denial.ts';
 
 /** The request that is answered. */
 export interface Answered {
@@ -12,6 +12,7 @@ export interface Answered {
   readonly seq: number;
   /** The client's own names, which are not masked in a denial. */
   readonly claimed?: Claimed | undefined;
+  readonly userKey?: UserKey | undefined;
   /** Whether the client may see the names of others, because it has a role or names are public. */
   readonly seesNames?: boolean | undefined;
 }
@@ -60,10 +61,10 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
  * the names of others are masked, and the message is then reworded.
  */
 export function deniedMessage(
-  { claimed, seesNames = false, ...to }: Answered,
+  { claimed, userKey, seesNames = false, ...to }: Answered,
   { epoch, denial }: Pick<Extract<LedgerReply, { kind: 'denied' }>, 'epoch' | 'denial'>,
 ): ServerMessage {
-  const { holders, versions, ...facts } = wordedDenial(seesNames ? denial : maskedDenial(denial, claimed));
+  const { holders, versions, ...facts } = wordedDenial(seesNames ? denial : maskedDenial(denial, claimed, userKey));
   return {
     t: 'denied',
     ...to,
