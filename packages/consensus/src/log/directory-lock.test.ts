@@ -59,4 +59,22 @@ describe('directory lock', () => {
     await release();
     await lockDirectory(files, '/store', identity(8, 'alive'));
   });
+
+  it.each([
+    ['a process that has the lock of the kernel', 'lock.boot-1.8.10.0'],
+    ['a later process with the same id', 'lock.boot-1.7.11.1'],
+    ['a process with the same id on another machine', 'lock.boot-2.7.10.1'],
+  ])('honors the file of %s, if it has to rely on process ids', async (_what, name) => {
+    const { lock: _, ...files } = filesOf(new SimulatedDisk());
+    await (await files.open(`/store/${name}`, 'create')).close();
+    await expect(lockDirectory(files, '/store', identity(7, 'alive'))).rejects.toMatchObject(inUse);
+  });
+
+  it('takes over a file that this process could not remove, if it has to rely on process ids', async () => {
+    const { lock: _, ...files } = filesOf(new SimulatedDisk());
+    const remove = () => Promise.reject(Object.assign(new Error('EROFS'), { code: 'EROFS' }));
+    const release = await lockDirectory({ ...files, remove }, '/store', identity(7, 'alive'));
+    await expect(release()).rejects.toThrow('EROFS');
+    await lockDirectory(files, '/store', identity(7, 'alive'));
+  });
 });

@@ -106,3 +106,8 @@ it('names the confirmation if the old servers yield to a newer instance that has
   const [step] = nextSteps(seenBy('birch', [yielding, recovered({ running: [], serving: [] })]));
   expect(step?.text).toMatch(/^Start cedar.* permanently lost, run `lic recover --other-gone` on ash/);
 });
+
+it('names no confirmation beside a silent newer instance if the old servers do not yield', () => {
+  const [step] = nextSteps(seenBy('birch', [old('ash', 'birch'), recovered({ running: [], serving: [] })]));
+  expect(step?.text).not.toContain('--other-gone');
+});

@@ -1,5 +1,11 @@
 import { defaultSettings } from '@lic/core/internal';
-import { createLedger, encodeCommand, ledgerVersions, recoverVersion } from '@lic/core/internal/ledger';
+import {
+  createLedger,
+  encodeCommand,
+  lastingYieldVersion,
+  ledgerVersions,
+  recoverVersion,
+} from '@lic/core/internal/ledger';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { sleep } from '@lic/runtime/internal/async';
 import { createVirtualWorld } from '@lic/testkit';
@@ -190,6 +196,27 @@ describe('a recovery', () => {
     term.gained(1);
     await pass();
     expect(servedAfter).toEqual([commands]);
+  });
+
+  it.each([
+    [lastingYieldVersion - 1, 'requested', ['recover', 'yield'], true],
+    [lastingYieldVersion - 1, 'rivalGone', ['recover'], false],
+    [lastingYieldVersion, 'rollback', ['recover'], true],
+    [lastingYieldVersion, 'rivalGone', ['recover'], false],
+  ] as const)('of a yielding ledger of version %i (%s) commits %j', async (version, cause, commands, yields) => {
+    let hasLost = true;
+    const yieldingEnded = (): void => {
+      hasLost = false;
+    };
+    const { term, ledger, propose, log, pass } = newServer(({ rivals }) => ({
+      versionKnownByAll: async () => version,
+      rivals: { ...rivals, yieldingEnded },
+    }));
+    term.gained(1);
+    await pass();
+    await Promise.all([propose({ kind: 'yield', on: true }), pass()]);
+    await Promise.all([term.recover(cause), pass()]);
+    expect([log.slice(2), ledger.summary().isYielding, hasLost]).toEqual([commands, yields, yields]);
   });
 
   it('that the ledger rejects lets nothing be served', async () => {

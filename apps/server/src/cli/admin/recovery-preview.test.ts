@@ -1,5 +1,6 @@
-import { expect, it } from 'vitest';
-import { previewRecovery, previewRollback, silentServersOf } from './recovery-preview.ts';
+import type { StatusReport } from '@lic/protocol';
+import { describe, expect, it } from 'vitest';
+import { previewOtherGone, previewRecovery, previewRollback, silentServersOf } from './recovery-preview.ts';
 import type { RecoverySurvey } from './recovery-survey.ts';
 
 const ownLog = { isLogShared: false, unappliedEntries: 0, opening: { earlier: [], othersInMs: 73_000 } };
@@ -86,4 +87,28 @@ it('warns before a rollback only of silent servers that have a log of their own'
   });
   for (const leader of [undefined, survey({ preview: sharedLog }), survey({ others: servers(['birch'], 'standby') })])
     expect(previewRollback(leader).warning).toEqual([]);
+});
+
+describe('the preview of --other-gone', () => {
+  const preview = (yieldsTo: string[] | undefined, isGranting = false) =>
+    previewOtherGone({ leader: survey(), report: { yieldsTo } as StatusReport, isGranting });
+
+  it.each([
+    [['birch', 'cedar'], false, /can't tell a dead instance.*stopped on birch and cedar,/],
+    [[], true, /is still running, and granting.*stopped on its servers,/],
+  ])('warns of the servers %j, and says when checkouts resume', (yieldsTo, isGranting, warning) => {
+    const shown = preview(yieldsTo, isGranting);
+    expect(shown.warning.join()).toMatch(warning);
+    expect(shown.opening).toEqual(ownLog.opening);
+  });
+
+  it('says that servers which do not yield would reject it', () => {
+    const consequences = [expect.stringContaining('would be rejected')];
+    expect(preview(undefined)).toMatchObject({ consequences, details: [], warning: [] });
+  });
+
+  it('still warns if no server has answered', () => {
+    const shown = previewOtherGone({ leader: undefined, report: undefined, isGranting: false });
+    expect([shown.details, shown.warning[0]]).toEqual([[], expect.stringContaining('granted twice')]);
+  });
 });

@@ -15,3 +15,19 @@ it.each([
   if (changed !== undefined) rival.run({ kind: 'configure', settings: changed });
   expect(rivalLeases(own.ledger, { leases: offeredLeases(rival.ledger) })).toMatchObject({ waitMsMin });
 });
+
+it.each([
+  [
+    'more seats, and another feature',
+    [
+      { name: 'cad', count: 9 },
+      { name: 'plot', count: 1 },
+    ],
+    0,
+  ],
+  ['a lease for one feature', [{ name: 'cad', count: 1, leaseSeconds: 600 }], 721_000],
+])('waits for the seats of a rival whose license has %s', (_, licensed, waitMsMin) => {
+  const own = new LedgerFixture(features, { settings });
+  const rival = new LedgerFixture(licensed, { settings });
+  expect(rivalLeases(own.ledger, { leases: offeredLeases(rival.ledger) })).toMatchObject({ waitMsMin });
+});

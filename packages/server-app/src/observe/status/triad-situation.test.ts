@@ -1,7 +1,8 @@
+import { lastingYieldVersion } from '@lic/core/internal/ledger';
 import type { ConfiguredMember, PeerId } from '@lic/interfaces';
 import { absentIncarnation } from '@lic/interfaces/internal';
-import { notice } from '@lic/protocol';
-import { describe, expect, it } from 'vitest';
+import { notice, type StatusReport } from '@lic/protocol';
+import { describe, expect, it, vi } from 'vitest';
 import type { LinkFailureReason } from '../../cluster/peers/link-failure.ts';
 import type { Offer } from '../../cluster/peers/rival-priority.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
@@ -260,5 +261,41 @@ describe('when the logs differ', () => {
       (await reportIn({ facts: { ...ashAndBirch, [cedar]: facts } })).noticeDetails.map(({ code }) => code);
     expect(await codesBeside(refusing)).not.toContain('STATE_DIFFERS');
     expect(await codesBeside(factsIn('standby', { stateHash: 'bb' }))).toContain('STATE_DIFFERS');
+  });
+});
+
+describe('the confirmation that the other instance is gone', () => {
+  const needed = /^Once the servers of the other instance/;
+  const optional = /^Only if a server of the other instance/;
+  const confirmations = ({ nextSteps = [] }: StatusReport) =>
+    nextSteps.filter(({ why }) => why === 'yielding').map(({ text }) => text);
+
+  it.each<[string, Record<PeerId, 'rejoined' | 'outside'>, RegExp[]]>([
+    ['is optional while the rest of its servers can rejoin', { [birch]: 'rejoined', [cedar]: 'outside' }, [optional]],
+    ['is not asked for once all have rejoined', { [birch]: 'rejoined' }, []],
+    ['is needed if the log has none of them', {}, [needed]],
+    ['is needed if one has a link without a rejoin', { [birch]: 'outside' }, [needed]],
+    ['is needed if this server is one of them', { [ash]: 'outside' }, [needed]],
+    ['is needed if one was replaced', { former: 'outside' }, [needed]],
+  ])('%s', async (_, servers, texts) => {
+    const { status, fixture } = statusOfAsh({ facts: ashAndBirch, peers: { isHeard: (id) => id === birch } });
+    const other = { instance: 'other', leaseExtensionMs: 0, waitMsMin: 0 };
+    const rivals = Object.entries(servers).map(([server, is]) => ({
+      ...other,
+      server,
+      hasRejoined: is === 'rejoined',
+    }));
+    const summary = { ...fixture.ledger.summary(), isYielding: true, rivals };
+    vi.spyOn(fixture.ledger, 'summary').mockReturnValue(summary);
+    expect(confirmations(await status.report(true))).toEqual(texts.map((text) => expect.stringMatching(text)));
+  });
+
+  it.each([
+    [lastingYieldVersion - 1, needed],
+    [lastingYieldVersion, optional],
+  ])('follows the ledger version %i of another instance that yields', async (ledgerVersion, text) => {
+    const offer = offerOf(3, { isYielding: true, ledgerVersion, recovery: { atMs: 1, agoMs: 1 } });
+    const report = await reportIn({ facts: ashAndBirch, met: [[cedar, offer]] });
+    expect(confirmations(report)).toEqual([expect.stringMatching(text)]);
   });
 });

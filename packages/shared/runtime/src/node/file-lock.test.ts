@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'tsup';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
@@ -51,11 +51,13 @@ async function contender(path: string, { before = '', after = '' } = {}) {
   const code = `import { spawn } from 'node:child_process';
     import { tryLockFile } from ${moduleUrl};
     ${before};
-    const isLocked = tryLockFile(${JSON.stringify(path)}) !== undefined;
+    const isLocked = tryLockFile(${JSON.stringify(basename(path))}) !== undefined;
     ${after};
     process.stdout.write(String(isLocked));
     process.stdin.resume();`;
   const child = spawn(process.execPath, ['--input-type=module', '--eval', code], {
+    // Another account may have no way through the directories above.
+    cwd: dirname(path),
     stdio: ['pipe', 'pipe', 'inherit', 'pipe'],
   });
   const exited = once(child, 'exit');
