@@ -15,17 +15,27 @@ export async function setHold(triad: TriadUnderTest, rank: number, isHeld: boole
   await writeFile(path, isHeld ? withoutKey + holdLine : withoutKey);
 }
 
-/** Restarts one server as another version, and waits until the triad is in sync again. */
-export async function restartAs(
+/** Starts a stopped server as some version. */
+export async function startAs(
   triad: TriadUnderTest,
   rank: number,
   { lic }: Version,
   { isHeld = false } = {},
 ): Promise<void> {
-  await triad.stopServer(rank);
   await setHold(triad, rank, isHeld);
   triad.lic = lic;
   triad.startServer(rank);
+}
+
+/** Restarts one server as another version, and waits until the triad is in sync again. */
+export async function restartAs(
+  triad: TriadUnderTest,
+  rank: number,
+  version: Version,
+  { isHeld = false } = {},
+): Promise<void> {
+  await triad.stopServer(rank);
+  await startAs(triad, rank, version, { isHeld });
   await triad.healthyLeader();
 }
 
