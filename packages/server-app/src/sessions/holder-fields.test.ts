@@ -82,6 +82,24 @@ it("names the request's user in the denial of a limit, although the policy compa
   expect(await service.link.next('denied')).toMatchObject(denied);
 });
 
+it("keeps a user's wait for the service's limit through a failover, and shows its names to no stranger", async () => {
+  const policy = {
+    features: { cad: { include: [{ user: 'ann' }, { user: 'bob' }], max: [{ user: 'web', count: 1 }] } },
+  };
+  const triad = await TestTriad.start({ features, policy, servers: 3 });
+  const service = await triad.client('web');
+  const ofBob = await service.hold({ user: 'bob' });
+  expect(await service.checkout({ ...forAnn, waitMs: 600_000 })).toMatchObject({ t: 'queued' });
+  await triad.failOver();
+  await service.resume(await triad.connect());
+  await service.checkin(ofBob);
+  await triad.until(() => triad.ledger.grantsOf(service.session).length > 0);
+  expect(triad.ledger.grantsOf(service.session)).toMatchObject([{ ...forAnn, via: 'web' }]);
+  const denial = await (await triad.client('bob')).checkout({ count: 2 });
+  expect(denial).toMatchObject({ denial: { code: 'NO_SEATS' } });
+  expect(JSON.stringify(denial)).not.toMatch(/"ann"|web|apollo|trace-1/);
+});
+
 it('removes one user of a service, which keeps its session and its other seats', async () => {
   const triad = await TestTriad.start({ features });
   const service = await triad.client('web');

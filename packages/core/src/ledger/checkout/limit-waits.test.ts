@@ -172,6 +172,7 @@ describe('a checkout that waits for a limit', () => {
     const service = newClient(fixture, 'service');
     const ofBob = service.take('cad', { user: 'bob' });
     for (const user of ['ann', 'Ann', 'ann']) service.checkout('cad', { ...wait, user });
+    expect(outcomeOf(service.checkout('cad', { ...wait, user: 'cem' }))).toBe('MAX_REACHED');
     service.checkin(ofBob);
     expect([...fixture.ledger.grants()].map(({ user }) => user)).toEqual(['ann', 'Ann']);
     expect(queue()).toEqual(['ann 1 waiting']);
