@@ -178,3 +178,15 @@ it('counts a seat once when its assignment is applied, before the proposal has r
   assigner.applied(fixture.run({ kind: 'settle', grants: [grant!.id] }).events);
   expect(commits).toHaveLength(2);
 });
+
+it('lets nobody pass an abandoned queue until the last checkout that may join it is answered', async () => {
+  const { assigner } = await settledAssigner();
+  const answers: (() => void)[] = [];
+  const enter = () => assigner.whileEntering('compare', () => new Promise<void>((resolve) => answers.push(resolve)));
+  for (const answered of [enter(), enter()]) {
+    expect(assigner.mayPass('compare')).toBe(false);
+    answers.shift()!();
+    await answered;
+  }
+  expect(assigner.mayPass('compare')).toBe(true);
+});
