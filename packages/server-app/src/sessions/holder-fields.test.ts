@@ -43,7 +43,7 @@ describe('under an earlier ledger version', () => {
     const triad = await TestTriad.start({ features, server: { ledgerVersions: earlier() } });
     const service = await triad.client('web');
     expect(await service.ask(request)).toMatchObject({ t: 'error', code: 'NOT_READY' });
-    expect(triad.ledger.session(service.session)).toBeUndefined();
+    expect(triad.log.proposals(request.t)).toEqual([]);
   });
 
   it('drops a label, and announces the upgrade to direct and relayed clients', async () => {

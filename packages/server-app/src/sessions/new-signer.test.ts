@@ -1,5 +1,5 @@
 // Guarantee C2 Verified licenses, for the seats that the ledger grants from the queue.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { borrow, consume } from './testing/seat-requests.ts';
 import { TestTriad } from './testing/test-triad.ts';
 
@@ -97,6 +97,56 @@ it('repeats a revocation that has failed, and withholds the grant meanwhile', as
   stopFailing();
   await triad.pass(1_000);
   expect(await second.repeat(sent).wait()).toMatchObject({ t: 'resumed', grants: [{ state: 'ending' }] });
+});
+
+describe('a shared grant of a client that has verified the new signer', () => {
+  /** The ledger has served `second`, but the decision to keep its grant can't be committed yet. */
+  async function undecided() {
+    const parts = await afterReload('second');
+    const { triad, ann, grant, second } = parts;
+    await second.resume(await triad.connect());
+    const stopFailing = triad.log.fail('revoke');
+    await ann.checkin(grant);
+    await triad.pass();
+    return { ...parts, stopFailing };
+  }
+
+  it('reaches the client only once the log says that it stays', async () => {
+    const { triad, second, stopFailing, states } = await undecided();
+    expect(await second.sendResume().wait()).toMatchObject(outdated);
+    expect(second.link.pushed('granted')).toEqual([]);
+    stopFailing();
+    await triad.pass(1_000);
+    expect(states()).toEqual(['active', 'active']);
+    expect(second.link.pushed('granted')).toHaveLength(1);
+  });
+
+  it('is listed in a resume afterwards', async () => {
+    const { triad, second, stopFailing } = await undecided();
+    stopFailing();
+    await triad.pass(1_000);
+    expect(await second.resume()).toMatchObject({ t: 'resumed', grants: [{ state: 'active' }] });
+  });
+
+  it('makes the client reconnect if it is revoked before that', async () => {
+    const { triad, second, stopFailing } = await undecided();
+    const [grant] = triad.ledger.grantsOf(second.session);
+    stopFailing();
+    await triad.admin({ verb: 'revoke', grants: [grant!.id], reason: 'not needed' });
+    await triad.pass(1_000);
+    expect(second.link.pushed('granted')).toEqual([]);
+    expect(second.link.end).toBeDefined();
+  });
+
+  it('is taken back by the next leader if that was never committed', async () => {
+    const { triad, stopFailing, states } = await undecided();
+    triad.endTerm();
+    stopFailing();
+    await triad.serving();
+    await triad.pass(1_000);
+    expect(states()).toEqual(['active', 'ending']);
+    expect(triad.log.proposals('revoke').filter(({ grants }) => grants.length === 0)).toHaveLength(1);
+  });
 });
 
 it('names the active license in each answer that gives seats or units', async () => {

@@ -1,7 +1,8 @@
 import { LedgerFixture, sessionId } from '@lic/core/internal/testing';
 import { silentLogger } from '@lic/interfaces';
+import { limits } from '@lic/overload';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { SessionTable } from '../table/session-table.ts';
 import { SeatAssigner } from './seat-assigner.ts';
@@ -189,4 +190,31 @@ it('lets nobody pass an abandoned queue until the last checkout that may join it
     await answered;
   }
   expect(assigner.mayPass('compare')).toBe(true);
+});
+
+it('delays seats from a second before a pool expires', async () => {
+  const { fixture, assigner } = await settledAssigner();
+  fixture.install([{ name: 'compare', count: 1, expiresAt: new Date(fixture.atMs + 2_000).toISOString() }]);
+  expect(assigner.isDelayed).toBe(false);
+  fixture.pass(1_000);
+  expect(assigner.isDelayed).toBe(true);
+});
+
+it('counts assignments that are in flight or await their retry against its limit', async () => {
+  const real = limits.messages.assignmentsInFlightMax;
+  onTestFinished(() => void Object.assign(limits.messages, { assignmentsInFlightMax: real }));
+  Object.assign(limits.messages, { assignmentsInFlightMax: 1 });
+  const { fixture, conditions, commits, pass, bind, commit } = await settledAssigner();
+  fixture.install([{ name: 'compare', count: 2 }]);
+  conditions.isFailing = true;
+  bind('head');
+  await pass();
+  conditions.isFailing = false;
+  bind('second');
+  expect(commits).toHaveLength(0);
+  await pass(100);
+  bind('second');
+  expect(commits).toHaveLength(1);
+  await commit();
+  expect(commits).toHaveLength(1);
 });
