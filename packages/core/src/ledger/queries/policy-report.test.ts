@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { PolicyDocument } from '../../policy/document.ts';
+import { allSteps } from '../../steps/all-steps.ts';
 import { applyCommand } from '../apply/apply-command.ts';
 import { LedgerState } from '../state/ledger-state.ts';
-import { initializeCommand, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
+import { initializeCommand, LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
 import { type PolicyPreview, previewPolicy } from './policy-report.ts';
 
 const grants = 2_000;
@@ -74,4 +75,19 @@ it('changes nothing, and releases the state when abandoned', { tags: 'slow' }, (
   work.return({ added: [], removed: [], areGroupsChanged: false, denied: [], deniedCount: 0 });
   run(state, () => {});
   expect(state.hash()).toBe(hash);
+});
+
+it('counts no checkout that waits for a limit', () => {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 2 }]);
+  fixture.run({ kind: 'policy', text: 'policy: 1', document });
+  const ann = fixture.client('ann');
+  ann.take('compare');
+  expect(ann.checkout('compare', { waitMs: 1000 }).kind).toBe('queued');
+  expect(allSteps(fixture.ledger.previewPolicy(document)).denied).toEqual([]);
+});
+
+it('applies the rules of a feature to the seats that it takes from a suite', () => {
+  const fixture = new LedgerFixture([{ name: 'studio', count: 2, suite: [{ name: 'compare', version: '1.0' }] }]);
+  fixture.client('ann').take('compare', { count: 2 });
+  expect(allSteps(fixture.ledger.previewPolicy(document)).denied).toMatchObject([{ feature: 'compare', has: 2 }]);
 });
