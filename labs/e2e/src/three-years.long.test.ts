@@ -9,6 +9,9 @@ import { tls } from '@lic/transport-tcp';
 import { expect, it } from 'vitest';
 import { GuideStage } from './guide-stage.ts';
 
+/** A step of more than 35 days would be an incident in the statements. */
+const stepMsMax = 34 * 86_400_000;
+
 /** A user who takes a seat, works for a moment, returns it, and starts again. Any denial or error is kept. */
 class BusyUser implements AsyncDisposable {
   readonly failures: unknown[] = [];
@@ -101,13 +104,19 @@ it('docs/sell/mailed-files.md: three years of one customer without a denial', {
       await colleague.withLicense(feature, () => user.works(), { count: feature === 'compare' ? count - 1 : count });
     }
   };
-  const travelTo = async (instant: string) => {
-    stage.setClock(Date.parse(`${instant}Z`));
+  const stepTo = async (nowMs: number) => {
+    stage.setClock(nowMs);
+    const instant = new Date(nowMs).toISOString();
     await until(`license time is ${instant}`, async () => {
       await stage.sh('admin', 'lic time accept');
       await user.works();
       return ((await status()).licenseTime ?? '') >= instant.slice(0, 13);
     });
+  };
+  const travelTo = async (instant: string) => {
+    const goalMs = Date.parse(`${instant}Z`);
+    while (goalMs - stage.runtime.now() > stepMsMax) await stepTo(stage.runtime.now() + stepMsMax);
+    await stepTo(goalMs);
     await user.works();
   };
   const issueAndLoad = async (block: string) => {
@@ -141,7 +150,8 @@ it('docs/sell/mailed-files.md: three years of one customer without a denial', {
     incomplete: [],
     seats: [
       { feature: 'compare', peak: 30, overdraftPeak: 0 },
-      { feature: 'merge', peak: 2, seatHours: 2 * 30 * 24 },
+      // The month has passed in steps of the clock, which are not use.
+      { feature: 'merge', peak: 2, seatHours: expect.closeTo(0, 0) },
     ],
     units: [{ feature: 'render', used: 70 }],
     licenses: [{ ids: ['example-0001'] }, { ids: ['example-0002'] }],
