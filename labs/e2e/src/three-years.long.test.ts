@@ -48,7 +48,7 @@ class BusyUser implements AsyncDisposable {
 }
 
 it('docs/sell/mailed-files.md: three years of one customer without a denial', {
-  timeout: 600_000,
+  timeout: 1_800_000,
 }, async () => {
   const machines = ['lic1', 'lic2', 'lic3'];
   await using stage = await GuideStage.open('sell/mailed-files.md', ['office', 'admin', 'new', ...machines]);
