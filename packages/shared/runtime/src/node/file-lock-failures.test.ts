@@ -99,8 +99,8 @@ describe.skipIf(platform !== 'linux')('a lock (needs Linux)', () => {
     ['win32', 0x1000_0000, 'EBUSY', 'EAGAIN'],
   ])('is taken on %s by opening the file', async (system, flag, lockedCode, otherCode) => {
     Object.defineProperty(process, 'platform', { value: system });
-    vi.resetModules();
-    const there = await import('./file-lock.ts');
+    // The query loads a separate copy, so other test files of this process keep the module for their real system.
+    const there: typeof import('./file-lock.ts') = await import(`${import.meta.dirname}/file-lock.ts?on=${system}`);
     const path = newPath();
     const flock = vi.spyOn(childProcess, 'spawnSync');
     const outcomeAfter = (error: Error): string => {
