@@ -49,6 +49,8 @@ it('upgrades the previous release after lic setup, and rolls back', { timeout },
     sudo -u lic sed -i /holdUpgrade/d /etc/lic/config.yaml
     mv lic_1_all.deb new.deb && cp old.deb lic_0_all.deb`);
   await server.run('rollback');
+  // The older command doesn't read the configuration's public copy, so docs/run/upgrading.md has this step.
+  await server.sh('sudo chmod o+r /etc/lic/config.yaml');
   expect(await server.sh(seat)).toContain('granted');
   await server.sh('rm lic_0_all.deb && mv new.deb lic_1_all.deb && sudo dpkg -i lic_1_all.deb');
   expect(await config()).toBe(configured);
