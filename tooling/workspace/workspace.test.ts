@@ -140,7 +140,13 @@ describe.each([...directoryOf])('%s', (name, directory) => {
     const referenced = references.map(({ path }: { path: string }) => join(directory, path));
     const dependencies = [...ours(manifest.dependencies), ...ours(manifest.devDependencies)];
     // These projects emit nothing, so they can't be referenced. Their users read their sources.
-    const leaves = ['apps/command', 'packages/test-tools/simulator', 'labs/bench', 'labs/fault-lab'];
+    const leaves = [
+      'apps/command',
+      'labs/conformance',
+      'packages/test-tools/simulator',
+      'labs/bench',
+      'labs/fault-lab',
+    ];
     expect(referenced.sort()).toEqual(dependencies.filter((one) => !leaves.includes(one)).sort());
   });
 });
