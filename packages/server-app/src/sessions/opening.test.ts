@@ -79,3 +79,18 @@ it.each([
   const { outcomes } = await start({ server: { isNew: false }, host });
   expect(await outcomes()).toEqual(answers);
 });
+
+it('has a client repeat a granted checkout until its feature opens after a recovery', async () => {
+  const { triad } = await start();
+  const ann = await triad.client();
+  const sent = ann.sendCheckout();
+  await sent.wait();
+  await triad.admin({ verb: 'recover' });
+  await ann.resume();
+  ann.keepAlive();
+  const early = ann.repeat(sent);
+  await triad.pass(holdMs + 100);
+  expect(ann.link.received.filter(({ t }) => t === 'granted')).toHaveLength(1);
+  expect(early.answer()).toMatchObject({ t: 'error', code: 'BUSY', details: { reason: 'NOT_OPEN_YET' } });
+  expect(await ann.repeat(early).wait()).toMatchObject({ t: 'granted' });
+});

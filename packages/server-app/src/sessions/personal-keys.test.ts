@@ -95,3 +95,13 @@ it('keeps the seat of an expired key whose queued checkout has not been denied y
   await triad.pass(holdMs + 2 * validMs);
   expect(triad.ledger.grant(grant.id)).toMatchObject({ state: 'active' });
 });
+
+it("shows a service's key the seats of the user that its request names", async () => {
+  const triad = await TestTriad.start({ features, host: {} });
+  await triad.admin({ verb: 'userAdd', users: [{ name: 'web', key: personalKey }], isService: true });
+  const service = await triad.client('web', { remote: { personalKey } });
+  await service.hold({ user: 'ann' });
+  await service.hold({ user: 'bob' });
+  const denial = { code: 'NO_SEATS', holders: [{ user: '***' }, { user: 'bob' }] };
+  expect(await service.checkout({ user: 'bob' })).toMatchObject({ denial });
+});

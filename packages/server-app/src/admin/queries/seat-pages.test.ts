@@ -106,3 +106,27 @@ it("finds a grant by its label, project or service, unless the reader can't see 
   expect(publicAnswer('grants', { rows }, true).rows[1]).toMatchObject(details);
   expect(JSON.stringify(publicAnswer('grants', { rows }, false))).not.toMatch(/trace|apollo|web/);
 });
+
+it('lists a grant once if it begins to linger during the search', () => {
+  expect(idsOf(pageOf([grant('g1'), grant('g2'), grant('g1', 'lingering')], {}))).toEqual(['g1', 'g2']);
+});
+
+it('has the ledger skip all active grants once the cursor is past them', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 3, lingerSeconds: 60 }]);
+  const ann = fixture.client('ann');
+  const [first, second] = [ann.take('cad'), ann.take('cad'), ann.take('cad')];
+  for (const id of [first, second]) ann.checkin(id);
+  const { next } = pageOf([], { limit: 2 }, { ledger: fixture.ledger });
+  const read: string[] = [];
+  const ledger = {
+    groupsOf: () => [],
+    *grants(after?: number) {
+      for (const one of fixture.ledger.grants(after)) {
+        read.push(one.state);
+        yield one;
+      }
+    },
+  };
+  expect(idsOf(pageOf([], { from: next }, { ledger }))).toEqual([second]);
+  expect(read).not.toContain('active');
+});

@@ -93,3 +93,25 @@ it('keeps a configured share of the queue while an upgrade is held', () => {
   shares.applied(queued('a'));
   expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
 });
+
+it('frees the place of a checkout that began to wait for a limit only after it was queued', () => {
+  const shares = makeShares();
+  shares.bound('a', '10.0.0.1');
+  const places = ['q1', 'q2'].map((id) => ({ ...entry('a'), id }));
+  for (const place of places) shares.applied({ kind: 'queued', entry: place, user: 'u', host: 'h' });
+  expect(shares.mayWait('10.0.0.1', 'compare')).toBe(false);
+  shares.applied({ kind: 'unqueued', entry: { ...places[0]!, limit: 'waiting' }, why: 'waitOver' });
+  expect(shares.mayWait('10.0.0.1', 'compare')).toBe(true);
+});
+
+it('counts a checkout that no longer waits for a limit as an ordinary waiter of its next address', () => {
+  const places = ['q1', 'q2'].map((id) => ({ ...entry('a'), id }));
+  const standing: QueueView[] = [];
+  const shares = makeShares(standing);
+  shares.bound('a', '10.0.0.1');
+  for (const place of places)
+    shares.applied({ kind: 'queued', entry: { ...place, limit: 'waiting' }, user: 'u', host: 'h' });
+  standing.push(...places);
+  shares.bound('a', '10.0.0.2');
+  expect([shares.mayWait('10.0.0.1', 'compare'), shares.mayWait('10.0.0.2', 'compare')]).toEqual([true, false]);
+});
