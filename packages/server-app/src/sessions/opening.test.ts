@@ -83,6 +83,7 @@ it.each([
 it('has a client repeat a granted checkout until its feature opens after a recovery', async () => {
   const { triad } = await start();
   const ann = await triad.client();
+  await ann.hold();
   const sent = ann.sendCheckout();
   await sent.wait();
   await triad.admin({ verb: 'recover' });
@@ -90,7 +91,7 @@ it('has a client repeat a granted checkout until its feature opens after a recov
   ann.keepAlive();
   const early = ann.repeat(sent);
   await triad.pass(holdMs + 100);
-  expect(ann.link.received.filter(({ t }) => t === 'granted')).toHaveLength(1);
+  expect(ann.link.received.filter(({ t }) => t === 'granted')).toHaveLength(2);
   expect(early.answer()).toMatchObject({ t: 'error', code: 'BUSY', details: { reason: 'NOT_OPEN_YET' } });
   expect(await ann.repeat(early).wait()).toMatchObject({ t: 'granted' });
 });

@@ -107,3 +107,10 @@ it.each([
   expect(fixture.reply({ kind: 'return', borrow: sessionId('ann') })).toEqual({ kind: 'ok' });
   expect(borrowers(fixture)).toEqual(expected);
 });
+
+it('forgets only a limited number of borrows in one command', async () => {
+  const fixture = lapsed({ ann: 1, bob: 2, cem: 3 });
+  lowerLimits({ endsPerCommandMax: 2 });
+  fixture.pass(4 * dayMs);
+  expect(await remembered(fixture)).toEqual(['cem']);
+});

@@ -1,6 +1,7 @@
 import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 import { lowerLimits } from '../testing/lower-limits.ts';
 
@@ -210,5 +211,53 @@ describe('units that a reset has moved', () => {
     consume(fixture, 2);
     fixture.reset(10 * dayMs);
     expect(useUp(fixture)).toBe(1);
+  });
+});
+
+describe('the meters of past periods', () => {
+  const features = ['a', 'b', 'c'].map((name): TestFeature => ({ name, count: 3, metered: 'day' }));
+
+  function used(ledgerVersion: number): LedgerFixture {
+    const license = licenseText(features, { issuedAt: '2026-06-01T00:00:00Z' });
+    const fixture = new LedgerFixture([], { ledgerVersion, license });
+    for (const { name } of features) fixture.client(name).consume(name);
+    return fixture;
+  }
+
+  async function kept({ ledger }: LedgerFixture): Promise<number[]> {
+    const { meters, steps } = await readSnapshot(ledger.snapshot());
+    return [meters.size, steps.metersFromMs];
+  }
+
+  it('are dropped at their end under ledger version 15, a limited number in one command', async () => {
+    const fixture = used(15);
+    lowerLimits({ endsPerCommandMax: 2 });
+    fixture.pass(dayMs - 1);
+    expect(await kept(fixture)).toEqual([3, 0]);
+    fixture.pass(1);
+    expect(await kept(fixture)).toEqual([1, 0]);
+  });
+
+  it('are kept after a step, as many as the limit allows', async () => {
+    const fixture = used(16);
+    lowerLimits({ pastMetersMax: 2 });
+    fixture.step(dayMs, 'agreed');
+    expect(await kept(fixture)).toEqual([2, startMs + dayMs]);
+  });
+
+  it('are all kept while the step is provisional', async () => {
+    const fixture = used(16);
+    lowerLimits({ pastMetersMax: 2 });
+    fixture.step(dayMs, 'start');
+    expect((await kept(fixture))[0]).toBe(3);
+  });
+
+  it('are dropped once no reset can return to their period', async () => {
+    const fixture = used(16);
+    fixture.step(dayMs, 'agreed');
+    fixture.pass(dayMs - 1);
+    expect((await kept(fixture))[0]).toBe(3);
+    fixture.pass(1);
+    expect(await kept(fixture)).toEqual([0, startMs + dayMs]);
   });
 });

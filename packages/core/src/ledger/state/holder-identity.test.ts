@@ -3,6 +3,8 @@ import { holderFieldsVersion } from '../contract/ledger-versions.ts';
 import { licenseKeyCredential } from '../contract/personal-keys.ts';
 import { LedgerFixture, secretHash, sessionId, type TestFeature } from '../testing/ledger-fixture.ts';
 import { applyRules, serveQueues, type TestRule } from '../testing/policy-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
+import { namedHolder, viewHolder } from './holder-identity.ts';
 
 const features: readonly TestFeature[] = [
   { name: 'cad', count: 10 },
@@ -231,4 +233,40 @@ describe('personal keys', () => {
     fixture.run({ kind: 'userAdd', users: [{ name: 'Ann', key: 'second-key' }] });
     expect(held()).toMatchObject({ seats: 0, namedSeats: [] });
   });
+});
+
+it('stores no holder for a request that names none, and shows only the names that a holder has', () => {
+  const session = { user: 'web', host: 'pod', product: 'portal', project: '' };
+  expect(namedHolder(session, {})).toBeUndefined();
+  expect(viewHolder(namedHolder(session, { user: 'web' })!)).toStrictEqual({ user: 'web', host: 'pod' });
+  expect(viewHolder(namedHolder(session, forAnn)!)).toStrictEqual(recorded);
+});
+
+it("restores a service's grants, waiters with and without a key, and lingering seats", async () => {
+  const { fixture, service } = start([{ kind: 'max', feature: 'shared', by: 'user', name: '*', count: 1 }]);
+  fixture.run({ kind: 'userAdd', users: [{ name: 'web', key: 'web-key' }], isService: true });
+  service.take('one', forAnn);
+  service.checkout('one', { ...forAnn, waitMs: 1000 });
+  service.checkout('one', { user: 'bob', credential: 'web-key', waitMs: 1000 });
+  service.checkin(service.take('shared', forAnn));
+  service.checkout('shared', forAnn);
+  fixture.run({ kind: 'userRemove', names: ['web'] });
+  await expectRestoredServersAgree(fixture);
+});
+
+it('counts the denials of each project and of each service apart', () => {
+  const fixture = new LedgerFixture(features);
+  fixture.client('holder').take('one');
+  const deny = (user: string, project: string) => {
+    const client = fixture.client(`c${fixture.index}`, { user, host: 'pod' });
+    const command = client.checkoutCommand('one', { user: 'ann', ...(project && { project }) });
+    return fixture.run(command).events.filter(({ kind }) => kind === 'denied');
+  };
+  const first = { kind: 'denied', code: 'NO_SEATS', feature: 'one', count: 1, times: 1, user: 'ann', host: 'pod' };
+  expect([deny('ann', ''), deny('ann', 'apollo'), deny('web', ''), deny('web', '')]).toStrictEqual([
+    [first],
+    [{ ...first, project: 'apollo' }],
+    [{ ...first, via: 'web' }],
+    [],
+  ]);
 });

@@ -1,9 +1,11 @@
 import { expect, it } from 'vitest';
 import { parsePolicy } from '../../policy/parse-policy.ts';
 import { manyKeysVersion } from '../contract/ledger-versions.ts';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { lowerLimits } from '../testing/lower-limits.ts';
 import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
+import { PersonalKeyTable, type StoredKey, streamKey } from './personal-key-table.ts';
 
 function site(ledgerVersion: number = manyKeysVersion) {
   const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
@@ -54,4 +56,36 @@ it('lets a removed spelling mean another one only once its key is forgotten', ()
   remove('bob');
   remove('Ann');
   expect(names()).toEqual([]);
+});
+
+it('restores each kind of key, with and without an expiry', async () => {
+  const { fixture, remove } = site();
+  const untilMs = fixture.atMs + 1000;
+  fixture.run({ kind: 'userAdd', users: [{ name: 'ann', key: 'lasting' }] });
+  fixture.run({ kind: 'userAdd', users: [{ name: 'web', key: 'service' }], isService: true, untilMs });
+  fixture.run({ kind: 'userAdd', users: [{ name: 'bob', key: 'removed' }], untilMs });
+  remove('bob');
+  const { personalKeys } = await readSnapshot(fixture.ledger.snapshot());
+  expect(['lasting', 'service', 'removed'].map((key) => personalKeys.get(key))).toMatchObject([
+    { status: 'current', isService: false, untilMs: undefined },
+    { status: 'current', isService: true, untilMs, sinceMs: fixture.atMs },
+    { status: 'removed', isService: false, untilMs, sinceMs: fixture.atMs },
+  ]);
+});
+
+it.each([3, 64])('refuses to read a key with the unknown status %i', (status) => {
+  const numbers = [0, 0, status];
+  const source = { uint: () => numbers.shift()!, text: () => 'ann', name: () => 'ann' };
+  expect(() => streamKey(source, { status: 'current' } as StoredKey)).toThrow('a status of a key that does not exist');
+});
+
+it('forgets the oldest former key beyond the limit of the ledger version', () => {
+  lowerLimits({ smallFormerPersonalKeysMax: 1, formerPersonalKeysMax: 2 });
+  const keptUnder = (ledgerVersion: number): string[] => {
+    const table = new PersonalKeyTable(() => ledgerVersion);
+    for (const key of ['a', 'b', 'c'])
+      table.set({ name: key, key, isJob: false, isService: false, untilMs: undefined, status: 'removed' });
+    return [...table.former.keys()];
+  };
+  expect([keptUnder(manyKeysVersion - 1), keptUnder(manyKeysVersion)]).toEqual([['c'], ['b', 'c']]);
 });

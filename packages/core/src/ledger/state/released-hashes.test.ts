@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
-import { usableSeatsVersion } from '../contract/ledger-versions.ts';
+import { knowsVersion, ledgerVersions, termsVersion, usableSeatsVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
 
 // No reply shows these parts of the state, but servers of two releases would halt if they differed in them.
@@ -42,4 +43,41 @@ it.each([
   const fixture = new LedgerFixture([cad], { ledgerVersion: usableSeatsVersion });
   play(fixture);
   expect(fixture.ledger.hash()).toBe(hash);
+});
+
+it('has the state hash and the snapshot of released servers under each of their ledger versions', async () => {
+  const digests: string[] = [];
+  for (let ledgerVersion = 1; ledgerVersion <= usableSeatsVersion; ledgerVersion++) {
+    if (!knowsVersion(ledgerVersions, ledgerVersion)) continue;
+    const fixture = new LedgerFixture(
+      ledgerVersion < termsVersion ? [mesh] : [mesh, { name: 'cam', count: 1, lingerSeconds: 60 }],
+      { ledgerVersion },
+    );
+    const ann = fixture.client('ann');
+    ann.take('mesh');
+    ann.checkout('mesh', { waitMs: 1000 });
+    ann.checkout('mesh');
+    if (ledgerVersion >= termsVersion) ann.checkin(ann.take('cam'));
+    const digest = createHash('sha256');
+    for await (const chunk of fixture.ledger.snapshot()) digest.update(chunk);
+    fixture.run({ kind: 'recover' });
+    digests.push(`${ledgerVersion}: ${digest.update(fixture.ledger.hash()).digest('hex').slice(0, 16)}`);
+  }
+  expect(digests).toMatchInlineSnapshot(`
+    [
+      "1: 869325f0cc68b2c1",
+      "2: c405158e50118d96",
+      "5: f98b54a719c2fd57",
+      "6: 17f642d971e0012b",
+      "7: 952bd6c08a0584e5",
+      "8: 2d8d05e63d2e7f0b",
+      "9: 3e40523c2d673ba4",
+      "10: 596d2b3eb9043228",
+      "11: 748f8859d701a48f",
+      "12: 86cb62c31c37d6bc",
+      "13: c526f92746b20e57",
+      "14: 5146c4bec3e88047",
+      "15: a1b7a9aaea2c6b74",
+    ]
+  `);
 });

@@ -326,3 +326,15 @@ function otherThan(record: LedgerRecord, field: string, value: unknown): unknown
   if (field === 'endingNote' && 'endingReason' in record && record.endingReason === undefined) return undefined;
   return typeof value === 'string' ? `${value}x` : undefined;
 }
+
+it('tells long texts apart that differ in one character, wherever it is', () => {
+  const texts = [0, 1, 509, 510, 511, 512, 1000].map((at) => `${'a'.repeat(at)}b`.padEnd(1001, 'a'));
+  const digests = texts.map((text) => {
+    const hash = new RecordHash();
+    hash.begin();
+    hash.text(text);
+    hash.end();
+    return new MultisetHash().hexWith(hash);
+  });
+  expect(new Set(digests).size).toBe(texts.length);
+});

@@ -4,6 +4,7 @@ import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { anyHash, LedgerFixture, secretHash, serverKeys, startMs } from '../testing/ledger-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
 
 const stepMs = 800 * dayMs;
 const borrow = { longestSeconds: 86_400, countMax: 3 };
@@ -124,4 +125,59 @@ describe('the dates after a reset', () => {
     // Counts of repeated denials were recorded, and the usage record has gone on.
     expect(changed.map(([path]) => path).filter((path) => !/^(denied|usage)/.test(path))).toEqual([]);
   });
+});
+
+describe('deadlines that a reset moves before older ones', () => {
+  const ends: Readonly<Record<string, (fixture: LedgerFixture, feature: string, forMs: number) => unknown>> = {
+    'lingering seats': (fixture, feature) => {
+      const client = fixture.client(feature);
+      client.checkin(client.take(feature));
+    },
+    borrows: (fixture, feature, forMs) => fixture.client(feature).borrow(feature, { untilMs: fixture.atMs + forMs }),
+    waits: (fixture, feature, waitMs) => {
+      fixture.client(feature).take(feature);
+      fixture.client(`next-${feature}`).checkout(feature, { waitMs });
+    },
+  };
+
+  it.each(Object.entries(ends))('come first, for %s', async (_, begin) => {
+    const fixture = new LedgerFixture([
+      { name: 'long', count: 1, lingerSeconds: 3000, borrow },
+      { name: 'short', count: 1, lingerSeconds: 60, borrow },
+    ]);
+    fixture.pass(1);
+    begin(fixture, 'long', 50 * minuteMs);
+    fixture.step(49.5 * minuteMs, 'agreed');
+    begin(fixture, 'short', minuteMs);
+    fixture.reset(49.5 * minuteMs);
+    fixture.pass(2 * minuteMs);
+    for (const feature of ['long', 'short']) fixture.client(`late-${feature}`).checkout(feature);
+    await expectRestoredServersAgree(fixture);
+  });
+});
+
+it('leaves administrators and keys without an expiry, and a ledger without a recovery, as they are', async () => {
+  const fixture = new LedgerFixture(features);
+  fixture.step(stepMs, 'accepted');
+  fixture.run({ kind: 'admin', name: 'root', right: { key: 'root', role: 'viewer' } });
+  fixture.run({ kind: 'userAdd', users: [{ name: 'ann', key: 'lasting' }] });
+  fixture.reset(stepMs);
+  const { administrators, personalKeys, recoveredAtMs } = await readSnapshot(fixture.ledger.snapshot());
+  expect([administrators.get('root'), personalKeys.get('lasting')].map((one) => one!.untilMs)).toEqual([
+    undefined,
+    undefined,
+  ]);
+  expect(recoveredAtMs).toBe(0);
+});
+
+it('keeps the duration of an expiry through two resets', async () => {
+  const fixture = new LedgerFixture(features);
+  fixture.step(stepMs, 'accepted');
+  const untilMs = fixture.atMs + hourMs;
+  fixture.run({ kind: 'admin', name: 'temp', right: { key: 'temp', role: 'viewer', untilMs } });
+  fixture.run({ kind: 'userAdd', users: [{ name: 'ann', key: 'key' }], untilMs });
+  for (const byMs of [stepMs / 2, stepMs / 2]) fixture.reset(byMs);
+  const { administrators, personalKeys } = await readSnapshot(fixture.ledger.snapshot());
+  expect(administrators.get('temp')).toMatchObject({ untilMs: startMs + hourMs });
+  expect(personalKeys.get('key')).toMatchObject({ sinceMs: startMs, untilMs: startMs + hourMs });
 });

@@ -253,3 +253,84 @@ it('no switch of the setting ends a grant, oversells a pool, or splits restored 
   });
   await fc.assert(property, { numRuns: 15, seed: 1 });
 });
+
+describe('seats that become one', () => {
+  it.each([
+    [2, 2],
+    [3, 1],
+  ])('take three spellings with a limit of %i uses on %i seats', async (sharersMax, inUse) => {
+    const { client, raise, fixture } = site([{ ...cad, count: 3, sharersMax }], held);
+    for (const user of ['Ann', 'ann', 'ANN']) client(user).take('cad');
+    raise();
+    expect(fixture.pool('cad')).toMatchObject({ inUse, named: { seats: 1 } });
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('record the moves of grants and borrows, and the seats that become spare', () => {
+    const { client, raise, fixture } = site([{ ...cad, count: 4 }], held);
+    for (const user of ['Ann', 'bob', 'ann']) client(user).take('cad');
+    client('ANN').borrow('cad');
+    const moves = (user: string, state: string) =>
+      ['movedOut', 'movedIn'].map((kind) => ({ kind, grant: { user, state } }));
+    const merge = (user: string) => [
+      { kind: 'seatFreed', seat: { user } },
+      { kind: 'seatNamed', seat: { user: 'Ann' } },
+    ];
+    expect(raise().events.filter(({ kind }) => /^(moved|seat)/.test(kind))).toMatchObject([
+      ...moves('ann', 'active'),
+      ...moves('ANN', 'borrowed'),
+      ...merge('ann'),
+      ...merge('ANN'),
+    ]);
+    expect(fixture.pool('cad')).toMatchObject({ inUse: 2 });
+  });
+
+  it("count once for their user's limit", () => {
+    const { client, raise, policy, outcome } = site([{ ...cad, count: 3 }], held);
+    policy('features: { cad: { max: [{ host: desk, count: 2 }] } }');
+    client('Ann').take('cad');
+    client('ann').borrow('cad');
+    raise();
+    expect([outcome('bob'), outcome('cem')]).toEqual(['granted', 'MAX_REACHED']);
+  });
+
+  it('keep the assigned seat, and not an older one that was freed', () => {
+    const { raise, fixture, owners } = site([{ ...cad, named: { changesMax: 2, per: 'year' } }], held);
+    for (const names of [{ user: 'Ann' }, { user: 'ann' }, { free: 'Ann' }])
+      fixture.run({ kind: 'name', feature: 'cad', ...names });
+    expect(raise().events.filter(({ kind }) => kind.startsWith('seat'))).toEqual([]);
+    expect(owners()).toEqual(['ann']);
+  });
+
+  it('exclude floating seats, which stay apart until they end', () => {
+    const { client, raise, fixture } = site([{ name: 'cad', count: 2, sharedBy: ['user'] }], held);
+    for (const user of ['Ann', 'ann']) client(user).take('cad');
+    raise();
+    expect(fixture.pool('cad')).toMatchObject({ inUse: 2 });
+  });
+});
+
+describe('a seat whose spellings are separated', () => {
+  it('stays with its named owner, although another spelling uses it', () => {
+    const { client, policy, outcome, fixture } = site([cad]);
+    fixture.run({ kind: 'name', feature: 'cad', user: 'Ann' });
+    client('ann').take('cad');
+    policy('ignoreCase: false');
+    expect([outcome('Ann'), fixture.pool('cad')?.inUse]).toEqual(['granted', 1]);
+  });
+
+  it('stays with its oldest sharer, also if a service took the seat for that user', () => {
+    const { client, policy, outcome } = site([{ name: 'cad', count: 1, sharedBy: ['user'] }]);
+    client('web').take('cad', { user: 'Ann' });
+    client('ANN').take('cad');
+    policy('ignoreCase: false');
+    expect(['ANN', 'web', 'Ann'].map((user) => outcome(user))).toEqual(['NO_SEATS', 'NO_SEATS', 'granted']);
+  });
+
+  it('stays shared if the license shares by host', () => {
+    const { client, policy, outcome } = site([{ name: 'cad', count: 1, sharedBy: ['host'] }]);
+    client('Ann').take('cad');
+    policy('ignoreCase: false');
+    expect([outcome('bob'), outcome('Ann', 'laptop')]).toEqual(['granted', 'NO_SEATS']);
+  });
+});
