@@ -6,7 +6,7 @@ import { constants, hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { errorCode } from '@lic/interfaces';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { isFileLocked, lockHolder, tryLockFile } from './file-lock.ts';
+import { checkLockProgram, isFileLocked, lockHolder, tryLockFile } from './file-lock.ts';
 
 const { platform } = process;
 const failure = (code: string, errno?: number): Error => Object.assign(new Error(code), { code, errno });
@@ -44,6 +44,13 @@ function failNextOpen(error: Error, before = (): void => {}) {
   return open;
 }
 
+/** Lets the next program end like this, without starting it. */
+function answerNextProgram(answer: object): void {
+  const result = { status: null, signal: null, stderr: '', ...answer } as ReturnType<typeof childProcess.spawnSync>;
+  vi.spyOn(childProcess, 'spawnSync').mockReturnValueOnce(result);
+  syncBuiltinESMExports();
+}
+
 describe.skipIf(platform !== 'linux')('a lock (needs Linux)', () => {
   it.each<[string, object, string]>([
     ['is missing', { error: failure('ENOENT') }, 'LOCK_UNAVAILABLE'],
@@ -55,12 +62,34 @@ describe.skipIf(platform !== 'linux')('a lock (needs Linux)', () => {
     ['gets SIGTERM', { signal: 'SIGTERM' }, 'locked'],
     ['gets SIGHUP', { signal: 'SIGHUP' }, 'locked'],
   ])('leaves no file open if the program flock %s', (_, answer, outcome) => {
-    const result = { status: null, signal: null, stderr: '', ...answer } as ReturnType<typeof childProcess.spawnSync>;
-    vi.spyOn(childProcess, 'spawnSync').mockReturnValueOnce(result);
     const close = vi.spyOn(fs, 'closeSync');
-    syncBuiltinESMExports();
+    answerNextProgram(answer);
     expect(outcomeOf(newPath())).toBe(outcome);
     expect(close).toHaveBeenCalledOnce();
+  });
+
+  it.each([
+    [{ status: 1, stderr: 'No locks available\n' }, ': No locks available. Use'],
+    [{ status: 65 }, ': flock ended with 65. Use'],
+    [{ signal: 'SIGKILL' }, ': flock ended with SIGKILL. Use'],
+  ])('names the cause if flock answers %o', (answer, cause) => {
+    answerNextProgram(answer);
+    expect(() => tryLockFile(newPath())).toThrow(cause);
+  });
+
+  it('predicts that it is unavailable if flock is missing, but not if the machine is out of file descriptors', () => {
+    const path = newPath();
+    expect(() => checkLockProgram(path)).not.toThrow();
+    answerNextProgram({ error: failure('EMFILE') });
+    expect(() => checkLockProgram(path)).not.toThrow();
+    answerNextProgram({ error: failure('ENOENT') });
+    expect(() => checkLockProgram(path)).toThrow(expect.objectContaining({ code: 'LOCK_UNAVAILABLE' }));
+  });
+
+  it('stays free when somebody asks whether it is', () => {
+    const path = newPath();
+    fs.writeFileSync(path, '');
+    expect([isFileLocked(path), outcomeOf(path)]).toEqual([false, 'locked']);
   });
 
   it.each([
@@ -112,6 +141,7 @@ describe.skipIf(platform !== 'linux')('a lock (needs Linux)', () => {
     const errors = [failure(lockedCode), failure(otherCode), failure('UNKNOWN', -constants.errno.ENOLCK)];
     expect(errors.map(outcomeAfter)).toEqual(['in use', otherCode, 'LOCK_UNAVAILABLE']);
     const lock = there.tryLockFile(path);
+    there.checkLockProgram(path);
     expect([lock?.isHeld(), flock.mock.calls]).toEqual([true, []]);
     lock?.release();
   });
