@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { changedSettingsVersion } from '../contract/ledger-versions.ts';
 import { createLedger } from '../create-ledger.ts';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { defaultHoldMs, LedgerFixture, testSettings } from '../testing/ledger-fixture.ts';
 
 const hourly = { ...testSettings, leaseMs: 3_600_000 };
@@ -117,4 +118,18 @@ it('keeps the earlier settings while a grant of a removed feature is held', () =
   fixture.install(features.slice(1));
   fixture.run({ kind: 'configure', settings: testSettings });
   expect(fixture.ledger.canRetireSettings()).toBe(false);
+});
+
+it('adds the lease extension to the longest hold under the earlier settings', () => {
+  const { fixture } = shortened();
+  fixture.run({ kind: 'extendLeases', byMs: 100_000 });
+  expect(fixture.ledger.longestHoldMs()).toBe(hourHoldMs + 101_000);
+});
+
+it('has the earlier settings in its snapshot and in its hash', async () => {
+  const { ledger } = shortened().fixture;
+  const state = await readSnapshot(ledger.snapshot());
+  expect(state.earlierSettings?.longest).toMatchObject(hourly);
+  state.earlierSettings = undefined;
+  expect(state.hash()).not.toBe(ledger.hash());
 });

@@ -24,3 +24,11 @@ it('says what is wrong with a damaged snapshot', async () => {
     message: expect.stringContaining('incomplete: bytes after the last whole block.'),
   });
 });
+
+it('refuses a snapshot of a ledger version that it does not know', async () => {
+  const known = { min: ledgerVersions.min, max: ledgerVersions.current - 1 };
+  await expect(readSnapshot(ledger.snapshot(), known)).rejects.toMatchObject({
+    code: 'LEDGER_VERSION',
+    details: { version: ledgerVersions.current },
+  });
+});

@@ -181,3 +181,18 @@ it('keeps the duration of an expiry through two resets', async () => {
   expect(administrators.get('temp')).toMatchObject({ untilMs: startMs + hourMs });
   expect(personalKeys.get('key')).toMatchObject({ sinceMs: startMs, untilMs: startMs + hourMs });
 });
+
+it.each(['lingers', 'is borrowed'])('tells a denied client the corrected end of a seat that %s', (state) => {
+  const earliestAfter = (wrongMs: number) => {
+    const fixture = new LedgerFixture([{ name: 'cad', count: 1, lingerSeconds: 600, borrow }]);
+    fixture.step(wrongMs, 'accepted');
+    const ann = fixture.client('ann');
+    if (state === 'lingers') ann.checkin(ann.take('cad'));
+    else ann.borrow('cad');
+    if (wrongMs > 0) fixture.reset(wrongMs);
+    const reply = fixture.client('bob').checkout('cad');
+    return reply.kind === 'denied' && 'earliestMs' in reply.denial ? reply.denial.earliestMs : undefined;
+  };
+  expect(earliestAfter(0)).toBeGreaterThan(startMs);
+  expect(earliestAfter(stepMs)).toBe(earliestAfter(0));
+});

@@ -334,3 +334,9 @@ describe('a seat whose spellings are separated', () => {
     expect([outcome('bob'), outcome('Ann', 'laptop')]).toEqual(['granted', 'NO_SEATS']);
   });
 });
+
+it('keeps the oldest uses of a named user together if not all of them fit on one seat', () => {
+  const { client, raise } = site([{ ...cad, count: 3, sharersMax: 2 }], held);
+  for (const user of ['Ann', 'ann', 'ANN']) client(user).take('cad');
+  expect(raise().events.filter(({ kind }) => kind === 'movedIn')).toMatchObject([{ grant: { user: 'ann' } }]);
+});
