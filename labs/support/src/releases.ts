@@ -23,5 +23,11 @@ export const releases: readonly Release[] = [
   { version: '1.1.0', commit: 'a1e93e1ef18335fcadd8d2bc35fc6c0a39c52499', ledgerVersion: 15 },
 ];
 
+/**
+ * The release that is being made from the working tree, once its sample of stored data is written. It joins
+ * {@link releases} when its commit is known.
+ */
+export const upcomingRelease: Omit<Release, 'commit'> | undefined = { version: '2.0.0', ledgerVersion: 16 };
+
 /** The only release whose programs must keep working. */
 export const previousRelease: Release = releases.at(-1)!;

@@ -1,15 +1,17 @@
 import { readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { brotliCompress, brotliDecompressSync } from 'node:zlib';
+import { brotliCompress, brotliDecompressSync, constants } from 'node:zlib';
 
 const blockBytes = 256 * 1_024;
 const zeroBlock = Buffer.alloc(blockBytes);
+/** The highest quality takes seconds for each segment. */
+const packing = { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } };
 
 /** Packs the log segments in a directory and below it: files of 16 MiB, nearly all of which are zeros. */
 export const packLogs = (directory: string): Promise<void> =>
   replaceAll(directory, '.seg', async (path, bytes) => {
-    await writeFile(`${path}.br`, await promisify(brotliCompress)(bytes));
+    await writeFile(`${path}.br`, await promisify(brotliCompress)(bytes, packing));
   });
 
 /** Undoes {@link packLogs}. */

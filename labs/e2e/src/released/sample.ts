@@ -3,17 +3,18 @@ import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { extract } from 'tar';
-import type { Release } from './releases.ts';
+import type { SampledRelease } from './releases.ts';
 
 /** The path of the archive with the data that a release has stored. */
-export const archiveOf = ({ version }: Release): string => join(import.meta.dirname, 'samples', `${version}.tar.gz`);
+export const archiveOf = ({ version }: SampledRelease): string =>
+  join(import.meta.dirname, 'samples', `${version}.tar.gz`);
 
 /**
  * Unpacks a release's sample into a directory that the test may change.
  *
  * @param part A directory of the archive, such as `shop/postgres`. Only its contents are unpacked. Default: all.
  */
-export async function unpackSample(release: Release, part?: string): Promise<TemporaryDirectory> {
+export async function unpackSample(release: SampledRelease, part?: string): Promise<TemporaryDirectory> {
   const directory = await TemporaryDirectory.make();
   const paths = part === undefined ? [] : [part];
   const strip = part?.split('/').length ?? 0;

@@ -14,29 +14,33 @@ import type { LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { dayMs } from '@lic/runtime/internal/durations';
+import { ledgerChunksIn } from '@lic/server/src/backup/backup-file.ts';
 import { readBackup } from '@lic/server/src/backup/read-backup.ts';
+import { upcomingRelease } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { serverNames } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { testIncidents } from './incident-cases.ts';
+import { ledgerOf } from './incidents.ts';
 import { unpackLogs } from './packed-logs.ts';
-import { between, releases } from './releases.ts';
+import { between, sampledReleases } from './releases.ts';
 import { archiveOf, readTriadFacts, unpackSample } from './sample.ts';
 
-/** Writing a sample builds its release first. */
-const writingMsMax = 600_000;
+/** Writing a sample runs hundreds of commands. */
+const writingMsMax = 1_200_000;
 
 afterEach(() => {
   vi.useRealTimers();
   vi.unstubAllEnvs();
 });
 
-describe.each(releases)('what $version has stored', (release) => {
+describe.each(sampledReleases)('what $version has stored', (release) => {
   // Version 0.5.0 has kept the ledger version, and so has 1.1.0.
   const isFrom050 = between('0.5.0').includes(release);
   const isFrom110 = between('1.1.0').includes(release);
   /** `npm test` runs the costly tests of reports, trials and offices only for the newest release. */
-  const tags = release === releases.at(-1) ? 'guarantee' : 'slow';
+  const tags = release === sampledReleases.at(-1) ? 'guarantee' : 'slow';
   /** All tests of the release share it, so they change only copies of its files. */
   let sample: TemporaryDirectory;
   /** The last output of the release's own `lic status`. */
@@ -44,7 +48,7 @@ describe.each(releases)('what $version has stored', (release) => {
   let vendorKey: string;
 
   beforeAll(async () => {
-    if (process.env.LIC_GENERATE === '1' && !existsSync(archiveOf(release))) {
+    if (process.env.LIC_GENERATE === '1' && release === upcomingRelease && !existsSync(archiveOf(release))) {
       // Imported only here, because it loads a browser's driver and an identity provider.
       const { writeSample } = await import('./write-sample.ts');
       await writeSample(release);
@@ -295,4 +299,42 @@ describe.each(releases)('what $version has stored', (release) => {
       othersInMs: 3_674_000,
     });
   });
+
+  if (release.ledgerVersion < 16) return;
+
+  it("has a service's seats and waits for its users, an unread group, a dated price and the start of a role", async () => {
+    const ledger = await ledgerOf(ledgerChunksIn(sample.at('triad.backup')));
+    const holder = (user: string, label: string) => ({ user, label, via: 'portal', project: 'tunnel' });
+    expect([...ledger.grants()].filter(({ feature }) => feature === 'convert')).toMatchObject([
+      holder('cleo', 'job-1'),
+      holder('erin', 'job-3'),
+    ]);
+    expect([...ledger.queue('convert')]).toMatchObject([
+      { ...holder('dora', 'job-4'), limit: 'admitted' },
+      { ...holder('cleo', 'job-5'), limit: 'waiting' },
+    ]);
+    expect(['analysis', 'guests'].map((group) => ledger.directoryGroup(group)?.isRead)).toEqual([true, false]);
+    expect(ledger.policy()?.document.prices?.features).toMatchObject([
+      { amount: 5200, per: 'year', from: '2020-01-01' },
+    ]);
+    const vera = ledger.administrators().find(({ name }) => name === 'vera')!;
+    expect((vera.untilMs! - ledger.roleSinceMs!(vera.key)!) / dayMs).toBeCloseTo(90, 1);
+  });
+
+  it("is reported with a service's users, and with a request that a role did not allow", { tags }, async () => {
+    const read = async (...args: readonly string[]): Promise<string> =>
+      (await lic('report', ...args, sample.at('triad/primary/data'), '--vendor-key', vendorKey)).stdout;
+    const lines = (await read('export')).trimEnd().split('\n');
+    const holder = { via: 'portal', project: 'tunnel' };
+    expect(lines.map((line): unknown => JSON.parse(line))).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({ ...holder, kind: 'granted', user: 'erin', label: 'job-3' }),
+        expect.objectContaining({ ...holder, kind: 'queued', user: 'dora', label: 'job-4' }),
+        expect.objectContaining({ ...holder, kind: 'consumed', user: 'cleo', label: 'frames' }),
+      ]),
+    );
+    expect(await read('--acts')).toMatch(/vera +.*"drain" as viewer/);
+  });
+
+  testIncidents(() => sample.at('incidents'), tags);
 });

@@ -3,14 +3,13 @@ import { basename, join } from 'node:path';
 import { parseLicense } from '@lic/core';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
-import type { Version } from './releases.ts';
 
 /** Writes a vendor's office with each kind of journal entry into `directory`, as `samples/README.md` lists it. */
-export async function writeOffice({ lic }: Version, directory: string): Promise<void> {
-  await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], [], 'tls', {}, lic);
+export async function writeOffice(directory: string): Promise<void> {
+  await using triad = await TriadUnderTest.start([{ name: 'compare', version: '12.0', count: 1 }], [], 'tls');
   const at = (name: string): string => join(triad.directory, name);
   const run = async (args: readonly string[], expectedCode = 0): Promise<string> => {
-    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: at('office') }, '', lic);
+    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: at('office') });
     if (code !== expectedCode) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
     return stdout;
   };

@@ -3,22 +3,22 @@ import { join } from 'node:path';
 import { keyIdOf } from '@lic/core';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
-import { RunningProcess } from '@lic/support/lic-process';
+import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { packLogs } from './packed-logs.ts';
-import type { Version } from './releases.ts';
+import { today } from './releases.ts';
 import { activationOf, openDesktop, type SalesAnswers, shopOrders, vendor } from './sales.ts';
 
 /** Writes a served office and its customers' machines into `directory`, as `samples/README.md` lists them. */
-export async function writeSales({ lic, library }: Version, directory: string): Promise<void> {
+export async function writeSales(directory: string): Promise<void> {
   await using scratch = await TemporaryDirectory.make();
   const clerk = async (...args: readonly string[]): Promise<string> => {
-    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: scratch.at('office') }, '', lic);
+    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: scratch.at('office') });
     if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
     return stdout.trim();
   };
-  const start = (...args: readonly string[]) => new RunningProcess('env', 'USER=olga', process.execPath, lic, ...args);
+  const start = (...args: readonly string[]) => new RunningProcess('env', 'USER=olga', ...licCommand, ...args);
   const sell = async (customer: string, ...terms: readonly string[]): Promise<string> =>
     JSON.parse(await clerk('sell', customer, '--for', '2098-12-31', '--json', ...terms)).key;
 
@@ -39,7 +39,7 @@ export async function writeSales({ lic, library }: Version, directory: string): 
   await clerk('office', 'release', 'solo', 'old');
   const solo = await clerk('office', 'key', 'solo', '--replace');
   {
-    await using product = await openDesktop(library, { directory: scratch.path, url, vendorKey });
+    await using product = await openDesktop(today.library, { directory: scratch.path, url, vendorKey });
     await product.activate(solo);
     await product.checkout('compare');
   }

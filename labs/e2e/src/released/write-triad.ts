@@ -1,6 +1,7 @@
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Client } from '@lic/client';
 import { parseLicense } from '@lic/core';
 import { dayMs } from '@lic/runtime/internal/durations';
 import { execFileAsync } from '@lic/support/children';
@@ -8,12 +9,12 @@ import { launchChromium } from '@lic/support/chromium';
 import { RunningProcess } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
-import { startSlapd } from '@lic/support/slapd';
+import { slapdBase, startSlapd } from '@lic/support/slapd';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { TestProvider } from '../sign-in/test-provider.ts';
+import { createClient, fileBorrowStore, fileLicenseStore, openLicense, tcp } from './library.ts';
 import { packLogs } from './packed-logs.ts';
-import type { Version } from './releases.ts';
 
 /** A feature for each kind of license term. */
 const features = [
@@ -33,6 +34,7 @@ const features = [
   { name: 'starter', version: '1.0', count: 2, package: [{ name: 'plot', version: '1.0', seats: 2 }] },
   { name: 'review', version: '1.0', count: 3 },
   { name: 'batch', version: '1.0', count: 1, leaseSeconds: 3_600 },
+  { name: 'convert', version: '1.0', count: 2 },
 ];
 
 /** Every configuration key that needs no further file. */
@@ -65,6 +67,7 @@ groups:
   students: ['s??????']
   design: [ann, ben]
   analysis: { directory: analysis }
+  guests: { directory: guests }
 features:
   solver:
     reserve:
@@ -87,6 +90,28 @@ features:
     reserve:
       - { user: ann, count: 2 }
       - { user: ben, count: 2 }
+  convert:
+    max:
+      - { user: cleo, count: 1 }
+      - { user: dora, count: 1 }
+prices:
+  currency: EUR
+  features:
+    convert: { perYear: 5200, from: 2020-01-01 }
+`;
+
+/** The servers can't read the only member of `guests`, so the group becomes unread. */
+const hiddenGuest = `dn: cn=Hidden Guest,${slapdBase}
+objectClass: inetOrgPerson
+cn: Hidden Guest
+sn: Guest
+uid: guest
+description: hidden
+
+dn: cn=guests,${slapdBase}
+changetype: modify
+add: member
+member: cn=Hidden Guest,${slapdBase}
 `;
 
 const trialFeatures = [
@@ -95,17 +120,21 @@ const trialFeatures = [
 ];
 
 /** Writes a triad and the files of its clients and administrators into `directory`, as `samples/README.md` lists them. */
-export async function writeTriad({ name, lic, library }: Version, directory: string): Promise<void> {
-  await using slapd = await startSlapd({ groups: { analysis: ['ann', 'cleo'] } });
+export async function writeTriad(directory: string): Promise<void> {
+  await using slapd = await startSlapd({ groups: { analysis: ['ann', 'cleo'], guests: [] } });
   await using provider = await TestProvider.start();
   const services = [`directory=${JSON.stringify(slapd.config)}`, `signIn=${JSON.stringify(provider.settings)}`];
-  await using triad = await TriadUnderTest.start(features, [...settings, ...services], 'tls', {}, lic);
+  await using triad = await TriadUnderTest.start(features, [...settings, ...services], 'tls');
   const run = async (...args: readonly string[]): Promise<string> => {
-    const { code, stdout, stderr } = await runLic([...args, '--json'], {}, '', lic);
+    const { code, stdout, stderr } = await runLic([...args, '--json']);
     if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
     return stdout;
   };
   const ask = (...args: readonly string[]): Promise<string> => run(...args, '--dir', triad.triadPath);
+  const expectFailure = async (...args: readonly string[]): Promise<void> => {
+    const { code, stdout, stderr } = await runLic([...args, '--dir', triad.triadPath]);
+    if (code !== 1) throw new Error(`lic ${args.join(' ')} has exited with ${code}: ${stdout}${stderr}`);
+  };
   const licensePath = join(triad.triadPath, 'license.json');
   const { vendor, licensee, servers } = parseLicense(await readFile(licensePath, 'utf8'));
   const sign = async (id: string, terms: object, path = join(triad.directory, `${id}.lic`)): Promise<string> => {
@@ -114,14 +143,13 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
     await run('sign', termsPath, '-k', join(triad.triadPath, 'vendor/vendor.key'), '--id', id, '-o', path);
     return path;
   };
-  await writeTrial(library, triad.vendorKey, {
+  await writeTrial(triad.vendorKey, {
     license: await sign('trial', { servers: [], features: trialFeatures }, join(directory, 'trial.lic')),
     scratch: join(triad.directory, 'trial.store'),
     store: join(directory, 'trial.store'),
   });
-  await writeSharedTrial(name, triad.vendorKey, {
+  await writeSharedTrial(triad.vendorKey, {
     license: await sign('shared', { servers: [], features: trialFeatures.slice(0, 1) }, join(directory, 'shared.lic')),
-    scratch: triad.directory,
     store: join(directory, 'shared.store'),
   });
 
@@ -135,7 +163,6 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
   await ask('admin', 'add', 'hal', '--role', 'helpdesk', '-o', join(triad.directory, 'hal.secret'));
   await signIn(triad, provider, join(directory, 'state'));
 
-  const { createClient, tcp, fileBorrowStore } = library;
   const clientOf = (user: string, options: { readonly booking?: string } = {}) =>
     createClient({
       ...options,
@@ -152,6 +179,8 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
   await slapd.addMember('analysis', 'dora');
   await slapd.removeMember('analysis', 'cleo');
   await ask('directory', 'sync');
+  await slapd.modify(hiddenGuest);
+  await expectFailure('directory', 'sync');
   const booking = 'A'.repeat(22);
   await ann.book([{ feature: 'solver', count: 3 }], { key: booking });
   await using job = clientOf('ann', { booking });
@@ -165,7 +194,9 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
   await ann.checkout('review', { count: 2 });
   await ann.checkout('extra');
   await ask('reload', licensePath, await sign('extra-3', { features: extra(2, '2.0'), supersedes: ['extra-2'] }));
-  await ann.consume('render', { count: 5 });
+  await using portal = clientOf('portal');
+  await portal.consume('render', { count: 5, user: 'cleo', project: 'tunnel', label: 'frames' });
+  await serveOthers(portal, triad);
   await ben.checkout('unheard-of').catch(() => {});
   // The seat lingers after its checkin, so that ben waits.
   await (await ann.checkout('merge')).checkin();
@@ -180,9 +211,10 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
   await ann.borrow('compare', { store, for: dayMs });
   await ann.returnBorrow(store);
   await ann.borrow('compare', { store, for: 365 * dayMs });
+  await expectFailure('drain', 'primary', '--token-file', join(triad.directory, 'vera.secret'));
   await ask('drain', 'secondary-2', '--token-file', join(directory, 'olga.secret'));
   // An export makes the servers sign the usage record.
-  await runLic(['report', 'export', '--dir', triad.triadPath], {}, '', lic);
+  await runLic(['report', 'export', '--dir', triad.triadPath]);
 
   await ask('backup', join(directory, 'triad.backup'));
   await triad.agreed();
@@ -200,6 +232,25 @@ export async function writeTriad({ name, lic, library }: Version, directory: str
   triad.startServer('primary');
   await until('the recovery', () => ask('recover', '--yes').catch(() => undefined));
   await until('a backup', () => ask('backup', join(directory, 'recovered.backup')).catch(() => undefined));
+}
+
+/**
+ * A service takes both seats of `convert` for its users. One more checkout still waits for its user's limit, and another
+ * has joined the queue after such a wait. The waits end with the client.
+ */
+async function serveOthers(service: Client, triad: TriadUnderTest): Promise<void> {
+  const holder = (user: string, job: number) => ({ user, project: 'tunnel', label: `job-${job}` });
+  const wait = (user: string, job: number): Promise<unknown> =>
+    new Promise((onQueued, reject) => {
+      service.checkout('convert', { ...holder(user, job), wait: dayMs, onQueued }).catch(reject);
+    });
+  await service.checkout('convert', holder('cleo', 1));
+  const seat = await service.checkout('convert', holder('dora', 2));
+  await wait('erin', 3);
+  await wait('dora', 4);
+  await wait('cleo', 5);
+  await seat.checkin();
+  await triad.until('job 3 has the seat', ({ grants }) => grants.some(({ label }) => label === 'job-3'));
 }
 
 /** The configurations and the status name temporary files, whose place on the writer's machine is of no use to a test. */
@@ -224,7 +275,6 @@ async function signIn(triad: TriadUnderTest, provider: TestProvider, stateHome: 
 
 /** Writes the `store` of a product that has used 4 units and died while it held the trial's seat. */
 async function writeTrial(
-  { openLicense, fileLicenseStore }: Version['library'],
   vendorKey: string,
   paths: { readonly license: string; readonly scratch: string; readonly store: string },
 ): Promise<void> {
@@ -242,15 +292,12 @@ client = lic_client.Client([], key, trial=open(license).read(), license_store=st
 seat = client.checkout("compare")
 os._exit(0)`;
 
-/** Writes the `store` of a product with the commit's Python client, which died while it held the trial's seat. */
+/** Writes the `store` of a product with the Python client, which died while it held the trial's seat. */
 async function writeSharedTrial(
-  commit: string,
   vendorKey: string,
-  paths: { readonly license: string; readonly scratch: string; readonly store: string },
+  paths: { readonly license: string; readonly store: string },
 ): Promise<void> {
-  const sources = join(paths.scratch, 'python.zip');
-  await execFileAsync('git', ['archive', '-o', sources, `${commit}:clients/python`], { cwd: inRepository('.') });
   await execFileAsync('python3', ['-c', pythonProduct, vendorKey, paths.license, paths.store], {
-    env: { ...process.env, PYTHONPATH: sources },
+    env: { ...process.env, PYTHONPATH: inRepository('clients/python') },
   });
 }

@@ -1,10 +1,11 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
 import { listProfiles } from '@lic/common/src/remote/hosted-profiles.ts';
 import { checkUsage } from '@lic/core';
 import { verbResults } from '@lic/protocol/internal/api';
 import { expect, it, vi } from 'vitest';
+import { between } from '../releases.ts';
 import { teamPolicy } from './hosted-sample.ts';
 import { type Arrival, type HostedSample, ServedSeats } from './served-seats.ts';
 
@@ -101,5 +102,21 @@ export function testHostedSample(sample: HostedSample): void {
     expect(seats).toMatchObject({ holds: true });
     const { seatUse } = JSON.parse(await served.clerk('customers', 'team', '--json'));
     expect(seatUse.features).toContainEqual(expect.objectContaining({ feature: 'compare', peak: 3, denials: 1 }));
+  });
+
+  if (!between('2.0.0').includes(sample.release)) return;
+
+  it('knows which personal keys have moved, and that the first hosting secret was replaced', async () => {
+    const served = await serve('inPlace');
+    const { movedKeys, ownAddress } = served.answers;
+    expect(await served.redeem(movedKeys!.valid)).toMatchObject({ addresses: [ownAddress] });
+    expect(await served.redeem(movedKeys!.removed)).toMatchObject({ error: { code: 'LICENSE_KEY_UNKNOWN' } });
+
+    const older = (await served.clerk('office', 'catalog')).replace('"generation":2', '"generation":1');
+    await writeFile(served.copy.at('older.yaml'), older);
+    await served.clerk('office', 'catalog', '--replace', served.copy.at('older.yaml'));
+    await expect(served.clerk('office', 'hosting-secret', '-o', served.copy.at('older.secret'))).rejects.toThrow(
+      'generation 1 of the hosting secret, which was replaced',
+    );
   });
 }

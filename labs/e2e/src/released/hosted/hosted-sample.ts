@@ -28,7 +28,12 @@ export interface HostedAnswers {
   readonly usage: readonly string[];
   /** From 0.8.0 on. */
   readonly imported?: ImportedAnswers;
+  /** From 2.0.0 on. */
+  readonly movedKeys?: MovedKeys;
 }
+
+/** The personal keys of `moved`, one of which was removed before the move. */
+export type MovedKeys = Readonly<Record<'valid' | 'removed', string>>;
 
 /** The keys that the imported customers had in another system, by their names in the office. */
 export const oldKeys = {
@@ -48,6 +53,8 @@ export interface ImportedAnswers {
   readonly firm: Pick<HostedSale, 'adminSecret' | 'access'>;
   /** The personal keys of `firm`. `replaced` is ben's first key, and `removed` is cleo's. */
   readonly keys: Readonly<Record<'ann' | 'ben' | 'nightly' | 'replaced' | 'removed', string>>;
+  /** From 2.0.0 on: the keys of two services. The snapshot has `portal`, and only the log has `render-farm`. */
+  readonly serviceKeys?: readonly string[];
   /** The output of `lic user list --json`, `lic status --json` and `lic report export` for `firm`. */
   readonly users: { readonly users: readonly object[] };
   readonly status: StatusReport;
@@ -79,3 +86,6 @@ features:
     includeBorrow:
       - { group: design }
 `;
+
+/** From 2.0.0 on, no process has served the directory for this long before the first sale. */
+export const downtimeMs = 1_800_000;

@@ -6,9 +6,13 @@ import { type HostedSale, oldKeys, periodOf } from './hosted-sample.ts';
 import { type HostedSample, ServedSeats } from './served-seats.ts';
 
 /** The code with which a checkout with this key is denied, or `granted`. */
-async function checkoutWith(served: ServedSeats, key: string): Promise<string> {
+async function checkoutWith(
+  served: ServedSeats,
+  key: string,
+  holder: { readonly user?: string } = {},
+): Promise<string> {
   await using client = served.clientOf((await served.redeem(key)) as Pick<HostedSale, 'access'>, 'mallory');
-  return await client.checkout('view').then(
+  return await client.checkout('view', holder).then(
     () => 'granted',
     ({ code }: { readonly code: string }) => code,
   );
@@ -18,13 +22,16 @@ async function checkoutWith(served: ServedSeats, key: string): Promise<string> {
 export function testImportedCustomers(sample: HostedSample): void {
   it('has the same personal keys, and a product that was activated with one', async () => {
     const served = await ServedSeats.start(sample, 'inPlace');
-    const { firm, keys, users, status, usage } = served.answers.imported!;
+    const { firm, keys, serviceKeys = [], users, status, usage } = served.answers.imported!;
     const server = await served.connect(firm);
     const { grants, pools, licenseHash } = status;
     expect(grants).toMatchObject([{ user: 'ann' }]);
     expect(await server.status({ token: firm.adminSecret })).toMatchObject({ grants, pools, licenseHash });
     const listed = verbResults.userKeys.parse((await server.admin({ verb: 'userKeys' }, firm.adminSecret)).result);
-    expect(listed.users).toMatchObject([{ name: 'ann', seats: 1 }, { name: 'ben' }, { name: 'nightly', isJob: true }]);
+    const services =
+      serviceKeys.length === 0 ? [] : ['portal', 'render-farm'].map((name) => ({ name, isService: true }));
+    const others = [{ name: 'ann', seats: 1 }, { name: 'ben' }, { name: 'nightly', isJob: true }];
+    expect(listed.users).toMatchObject([...others, ...services]);
     expect(listed).toMatchObject({ users: users.users, isRequired: true });
 
     const outcomes: Record<string, string> = {};
@@ -38,6 +45,10 @@ export function testImportedCustomers(sample: HostedSample): void {
       removed: 'KEY_REMOVED',
       firm: 'KEY_REQUIRED',
     });
+    for (const key of serviceKeys) {
+      expect(await checkoutWith(served, key, { user: 'dora' })).toBe('granted');
+      expect(await checkoutWith(served, key, { user: 'cleo' })).toBe('EXCLUDED');
+    }
     served.cutOfficeOff();
     await using product = await served.product('personal');
     expect(await product.checkout('view')).toMatchObject({ holds: true });

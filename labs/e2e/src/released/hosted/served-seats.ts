@@ -14,7 +14,7 @@ import { OfficeService } from '@lic/vendor/service';
 import { openHostingService } from '@lic/vendor-commands/src/hosting/hosting-service.ts';
 import { openOffice } from '@lic/vendor-commands/src/office/open-office.ts';
 import { expect, onTestFinished, vi } from 'vitest';
-import { type Release, today } from '../releases.ts';
+import { type SampledRelease, today } from '../releases.ts';
 import { activationOf, openDesktop } from '../sales.ts';
 import { unpackSample } from '../sample.ts';
 import type { StoreKind } from '../stores.ts';
@@ -31,7 +31,7 @@ export type OpenStore = (copy: TemporaryDirectory, name: 'office' | 'seats', arr
 
 /** What a release has stored in one kind of store, and how to open it. */
 export interface HostedSample {
-  readonly release: Release;
+  readonly release: SampledRelease;
   readonly kind: StoreKind;
   readonly openStore: OpenStore;
 }

@@ -2,17 +2,24 @@ import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dayMs } from '@lic/runtime/internal/durations';
 import { freeBasePort } from '@lic/support/free-ports';
-import { RunningProcess } from '@lic/support/lic-process';
+import { LicProcess, RunningProcess } from '@lic/support/lic-process';
 import { PostgresCluster } from '@lic/support/postgres';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
-import type { Version } from '../releases.ts';
+import { today } from '../releases.ts';
 import { openDesktop, vendor } from '../sales.ts';
 import { dumpDatabase, type StoreKind } from '../stores.ts';
-import { type HostedAnswers, type HostedSale, oldKeys, teamPolicy } from './hosted-sample.ts';
+import {
+  downtimeMs,
+  type HostedAnswers,
+  type HostedSale,
+  type MovedKeys,
+  oldKeys,
+  teamPolicy,
+} from './hosted-sample.ts';
 import { importCustomers } from './write-imported.ts';
-import { accessOf, type Run, roundsUntilSnapshot, type Site } from './writer-site.ts';
+import { accessOf, personalKeyIn, type Run, roundsUntilSnapshot, type Site } from './writer-site.ts';
 
 const features = [
   { name: 'compare', version: '12.0', count: 3, borrow: { longestSeconds: 31_622_400, countMax: 1 } },
@@ -33,10 +40,10 @@ interface Places {
 }
 
 /** Writes hosted customers and their office into `directory`, as `samples/README.md` lists them. */
-export async function writeHosted(version: Version, kind: StoreKind, directory: string): Promise<void> {
+export async function writeHosted(kind: StoreKind, directory: string): Promise<void> {
   await using scratch = await TemporaryDirectory.make();
   await using cluster = kind === 'postgres' ? await PostgresCluster.start() : undefined;
-  const answers = await runVendor(version, scratch, {
+  const answers = await runVendor(scratch, {
     office: (await cluster?.createDatabase('office')) ?? scratch.at('office'),
     seats: (await cluster?.createDatabase('seats')) ?? scratch.at('seats'),
   });
@@ -51,12 +58,16 @@ export async function writeHosted(version: Version, kind: StoreKind, directory: 
 }
 
 /** Plays the history of all customers, and kills both services while `team` holds seats. */
-async function runVendor(version: Version, scratch: TemporaryDirectory, places: Places): Promise<HostedAnswers> {
-  const run = commandsOf(version, scratch, places);
-  const start = (...args: readonly string[]) => new RunningProcess(process.execPath, version.lic, ...args, '--json');
+async function runVendor(scratch: TemporaryDirectory, places: Places): Promise<HostedAnswers> {
+  const run = commandsOf(scratch, places);
+  const start = (...args: readonly string[]) => new LicProcess(...args, '--json');
   const port = await freeBasePort();
   const listen = `127.0.0.1:${port}`;
-  const catalog = { vendor, hosting: { addresses: [`tls://${listen}`] }, products: { studio: { features } } };
+  const catalog = {
+    vendor,
+    hosting: { addresses: [`tls://${listen}`], generation: 2 },
+    products: { studio: { features } },
+  };
   await writeFile(scratch.at('catalog.yaml'), JSON.stringify(catalog));
   await run(['office', 'init', '--vendor', vendor]);
   await run(['keygen', '-o', scratch.path]);
@@ -67,9 +78,12 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
   await using office = start('office', 'serve', '--office', places.office, ...secrets, '--listen', '127.0.0.1:0');
   const { url }: { url: string } = JSON.parse(await office.line('"ready"'));
   const data = ['--secret', scratch.at('hosting.secret'), '--data', places.seats];
-  await using hosting = start('hosting', 'serve', '--office-url', url, ...data, '--listen', listen);
+  const serve = ['hosting', 'serve', '--office-url', url, ...data, '--listen', listen];
+  // A process whose clock differs from the database's stores no time.
+  if (places.seats === scratch.at('seats')) await runEarlier(serve, scratch);
+  await using hosting = start(...serve);
   await hosting.line('"ready"');
-  const site = { version, scratch, url, run, vendorKey: (await readFile(scratch.at('vendor.pub'), 'utf8')).trim() };
+  const site = { scratch, url, run, vendorKey: (await readFile(scratch.at('vendor.pub'), 'utf8')).trim() };
 
   const replaced = await sell(site, 'team');
   const key = await run(['office', 'key', 'team', '--replace']);
@@ -77,17 +91,17 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
   const team = { key, adminSecret, label: replaced.label, access: await accessOf(site, key) };
   const sales = { team, moved: await sell(site, 'moved'), unused: await sell(site, 'unused') };
   const ownHost = `127.0.0.1:${port + 10}`;
-  await moveOut(site, sales.moved, ownHost);
+  const movedKeys = await moveOut(site, sales.moved, ownHost);
   await using imported = await importCustomers(site);
 
   const desktop = { directory: scratch.path, url, vendorKey: site.vendorKey };
-  await using ann = await openDesktop(version.library, desktop);
+  await using ann = await openDesktop(today.library, desktop);
   await ann.activate(key);
   await administer(site, team);
-  await using ben = await openDesktop(version.library, { ...desktop, user: 'ben' });
+  await using ben = await openDesktop(today.library, { ...desktop, user: 'ben' });
   await ann.checkout('compare');
   await ann.borrow('compare', {
-    store: version.library.fileBorrowStore(scratch.at('compare.borrow')),
+    store: today.library.fileBorrowStore(scratch.at('compare.borrow')),
     for: 365 * dayMs,
   });
   await ann.consume('render', { count: 5 });
@@ -119,10 +133,21 @@ async function runVendor(version: Version, scratch: TemporaryDirectory, places: 
     status,
     usage,
     imported: imported.answers,
+    movedKeys,
   };
 }
 
-function commandsOf({ lic }: Version, scratch: TemporaryDirectory, { office }: Places): Run {
+/** Starts and stops a hosting process whose clock is behind, so that the next one finds a downtime. */
+async function runEarlier(serve: readonly string[], scratch: TemporaryDirectory): Promise<void> {
+  await writeFile(scratch.at('shift'), String(-downtimeMs));
+  const node = [process.execPath, '--import', new URL('../../shifted-clock.mjs', import.meta.url).href];
+  const command = [...node, today.lic, ...serve, '--json'];
+  await using hosting = new RunningProcess('env', `CLOCK_SHIFT_FILE=${scratch.at('shift')}`, ...command);
+  await hosting.line('"ready"');
+  await hosting.stop('SIGTERM');
+}
+
+function commandsOf(scratch: TemporaryDirectory, { office }: Places): Run {
   const machine = {
     LIC_OFFICE: office,
     LIC_OFFICE_SECRET: scratch.at('office.secret'),
@@ -130,7 +155,7 @@ function commandsOf({ lic }: Version, scratch: TemporaryDirectory, { office }: P
     XDG_CONFIG_HOME: scratch.at('config'),
   };
   return async (args, variables = {}) => {
-    const { code, stdout, stderr } = await runLic(args, { ...machine, ...variables }, '', lic);
+    const { code, stdout, stderr } = await runLic(args, { ...machine, ...variables });
     if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
     return stdout.trim();
   };
@@ -153,14 +178,20 @@ async function administer({ run, scratch, url }: Site, { key, adminSecret }: Hos
   await run(['admin', 'remove', 'rolf']);
 }
 
-/** Uses the hosted seats of `moved`, and moves them to a server of its own, which the sample leaves out. */
-async function moveOut({ version, scratch, url, run }: Site, sale: HostedSale, host: string): Promise<void> {
-  await run(['consume', 'render'], { LIC_ACTIVATION: url, SAMPLE_VENDOR_LICENSE_KEY: sale.key });
+/** Uses the hosted seats of `moved`, and moves them to a server of its own, which the sample leaves out. Resolves to its personal keys. */
+async function moveOut({ scratch, url, run }: Site, sale: HostedSale, host: string): Promise<MovedKeys> {
+  const variables = { LIC_ACTIVATION: url, SAMPLE_VENDOR_LICENSE_KEY: sale.key };
+  await run(['consume', 'render'], variables);
+  const user = (...args: readonly string[]) =>
+    run(['user', ...args], { ...variables, LIC_ADMIN_TOKEN: sale.adminSecret });
+  const keys = { valid: personalKeyIn(await user('add', 'ann')), removed: personalKeyIn(await user('add', 'ben')) };
+  await user('remove', 'ben');
   await writeFile(scratch.at('moved.secret'), sale.adminSecret);
   const options = ['--dir', scratch.at('own'), '--as', host, '--token-file', scratch.at('moved.secret'), '--yes'];
-  await using setup = new RunningProcess(process.execPath, version.lic, 'setup', url, sale.key, ...options);
+  await using setup = new LicProcess('setup', url, sale.key, ...options);
   await setup.line('You can interrupt');
   const [request] = JSON.parse(await run(['office', 'orders', '--json'])).serverRequests;
   await run(['office', 'orders', 'moved', '--accept', request.reference, '-k', scratch.at('vendor.key')]);
   await setup.line('after its start');
+  return keys;
 }

@@ -1,7 +1,8 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { today } from '../releases.ts';
 import { openDesktop } from '../sales.ts';
 import { type ImportedAnswers, oldKeys, periodOf } from './hosted-sample.ts';
-import { accessOf, post, roundsUntilSnapshot, type Site } from './writer-site.ts';
+import { accessOf, personalKeyIn, post, roundsUntilSnapshot, type Site } from './writer-site.ts';
 
 const customerFile = `Customer;Email;Key;Product;Seats;Until;Kind;Subscription
 firm;;${oldKeys.firm};studio;1;2098-12-31;hosted;
@@ -20,25 +21,26 @@ export async function importCustomers(site: Site): Promise<AsyncDisposable & { r
   const { adminSecret } = JSON.parse(await run(['office', 'admin-secret', 'firm', '--json']));
   const variables = { LIC_ACTIVATION: url, SAMPLE_VENDOR_LICENSE_KEY: oldKeys.firm, LIC_ADMIN_TOKEN: adminSecret };
   const ask = (...args: readonly string[]): Promise<string> => run(args, variables);
-  const add = async (...args: readonly string[]): Promise<string> =>
-    String(/lic-user-\S+/.exec(await ask('user', 'add', ...args)));
+  const add = async (...args: readonly string[]): Promise<string> => personalKeyIn(await ask('user', 'add', ...args));
   const early = {
     ann: await add('ann'),
     replaced: await add('ben'),
     ben: await add('ben', '--replace'),
     removed: await add('cleo'),
   };
+  const portal = await add('portal', '--service', '--expires', '90d');
   await ask('user', 'require', 'on');
 
   const directory = scratch.at('personal');
   await mkdir(directory);
-  const product = await openDesktop(site.version.library, { directory, url, vendorKey, user: 'mallory' });
+  const product = await openDesktop(today.library, { directory, url, vendorKey, user: 'mallory' });
   await product.activate(early.ann);
   await product.checkout('compare');
   // The snapshot has the changes above, and only the log has those below.
   for (let round = 0; round < roundsUntilSnapshot; round++) await (await product.checkout('view')).checkin();
   const keys = { ...early, nightly: await add('nightly', '--job', '--expires', '90d') };
   await ask('user', 'remove', 'cleo');
+  const serviceKeys = [portal, await add('render-farm', '--service')];
 
   await run(['office', 'export', '--with-keys', '-o', scratch.at('export.csv')]);
   const answers: ImportedAnswers = {
@@ -47,6 +49,7 @@ export async function importCustomers(site: Site): Promise<AsyncDisposable & { r
     orders: JSON.parse(await run(['office', 'orders', '--json'])),
     firm: { adminSecret, access: await accessOf(site, oldKeys.firm) },
     keys,
+    serviceKeys,
     users: JSON.parse(await ask('user', 'list', '--json')),
     usage: (await ask('report', 'export')).split('\n'),
     status: JSON.parse(await ask('status', '--json')),

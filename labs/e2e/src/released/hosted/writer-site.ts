@@ -1,16 +1,14 @@
 import { keyIdOf } from '@lic/core';
 import { askHttp } from '@lic/support/http-client';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
-import type { Version } from '../releases.ts';
 import { activationOf } from '../sales.ts';
 import type { HostedSale } from './hosted-sample.ts';
 
 /** So many checkouts and checkins make a hosted server replace the beginning of its log by a snapshot. */
 export const roundsUntilSnapshot = 32;
 
-/** A vendor with the release's office service, and the release's commands on one machine. */
+/** A vendor with an office service, and its commands on one machine. */
 export interface Site {
-  readonly version: Version;
   readonly scratch: TemporaryDirectory;
   readonly url: string;
   readonly vendorKey: string;
@@ -32,3 +30,6 @@ export async function accessOf(site: Site, key: string): Promise<HostedSale['acc
   const body = { ...activationOf(key, 'desk', keyIdOf(site.vendorKey)), hosted: true };
   return (await post(site, '/v1/activate', body)).access;
 }
+
+/** The key in the output of `lic user add`. */
+export const personalKeyIn = (output: string): string => String(/lic-user-\S+/.exec(output));

@@ -1,9 +1,9 @@
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { servedSince } from '../releases.ts';
+import { between, servedSince } from '../releases.ts';
 import { restoreDump, stampInPlace } from '../stores.ts';
 import { ServedSample } from './served-sample.ts';
-import { testShopSample, withLaterNotes } from './shop-cases.ts';
+import { testShopSample, testWhatHasEnded, withLaterNotes } from './shop-cases.ts';
 import { staffRoles } from './shop-sample.ts';
 
 const refusal = (code: string) => ({ stdout: '', stderr: expect.stringContaining(code) });
@@ -32,6 +32,8 @@ describe.each(servedSince('0.6.0'))('the office with a shop that $version has ke
         await cluster.primary.sql(stampInPlace('lic_office'), name);
         return url;
       });
+
+    if (between('2.0.0').includes(release)) testWhatHasEnded(serveInPlace);
 
     it('counts as no restore, so a new machine needs no approval', async () => {
       const sample = await serveInPlace();

@@ -12,10 +12,10 @@ import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
 import { openOffice } from '@lic/vendor-commands/src/office/open-office.ts';
 import { expect, onTestFinished, vi } from 'vitest';
-import type { Release } from '../releases.ts';
+import type { SampledRelease } from '../releases.ts';
 import { activationOf } from '../sales.ts';
 import { unpackSample } from '../sample.ts';
-import type { ShopAnswers, WaitingList } from './shop-sample.ts';
+import { postForm, type ShopAnswers, type WaitingList } from './shop-sample.ts';
 
 /** What {@link ServedSample.start} has opened. */
 interface Opened {
@@ -47,7 +47,7 @@ export class ServedSample {
    * @param prepare Gets the office's directory or URL before today's code opens it.
    */
   static async start(
-    release: Release,
+    release: SampledRelease,
     restore?: (dump: string) => Promise<string>,
     prepare?: (office: string) => Promise<void>,
   ): Promise<ServedSample> {
@@ -126,8 +126,18 @@ export class ServedSample {
   }
 
   /** Posts an order with the shop's token, and resolves to the answer. */
-  order(body: object): Promise<unknown> {
-    return this.#post('/v1/orders', body, this.#newShopToken ?? this.answers.shopToken);
+  order(body: object, token = this.#newShopToken ?? this.answers.shopToken): Promise<unknown> {
+    return this.#post('/v1/orders', body, token);
+  }
+
+  /** The first view of the staff's page, for a browser with this cookie. */
+  async staffPage(cookie: string): Promise<string> {
+    return (await fetch(`${this.#opened.staffUrl}/`, { headers: { cookie } })).text();
+  }
+
+  /** Posts a form of the staff's page in the session that the release has left open. */
+  async submit(path: string, fields: Readonly<Record<string, string>>): Promise<void> {
+    await postForm(this.#opened.staffUrl + path, fields, this.answers.cookies?.valid);
   }
 
   /** Gives the shop a new token, as an admin does after a restore. */

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServedSample } from './served-sample.ts';
-import { plainOrders, type WaitingList } from './shop-sample.ts';
+import { erasedSale, keyForm, plainOrders, type WaitingList } from './shop-sample.ts';
 
 const slow = { tags: 'slow' } as const;
 const recorded = { state: 'recorded' };
@@ -152,5 +152,37 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
     await sample.accept(customer, reference);
     expect(await sample.lastFile('sub_seats')).toMatchObject({ servers, features: [{ count: 10 }, { count: 10 }] });
     expect((await sample.orders()).serverRequests).toBeUndefined();
+  });
+}
+
+/** Defines the tests of what a sample's `shop/` has from 2.0.0 on. `serveInPlace` gives each test a copy that is no restore. */
+export function testWhatHasEnded(serveInPlace: () => Promise<ServedSample>): void {
+  it('keeps an erased customer erased, and recognizes the repeat of its order', slow, async () => {
+    const sample = await serveInPlace();
+    const { key } = sample.answers.erased!;
+    expect(await sample.order(erasedSale)).toEqual({ state: 'ignored' });
+    expect(await sample.clerk('customers')).not.toContain(erasedSale.customer);
+    expect(await sample.activate(key, 'laptop')).toMatchObject({ error: { code: 'LICENSE_KEY_UNKNOWN' } });
+    const next = await sample.order({ ...erasedSale, reference: 'gone-2' });
+    expect(next).toMatchObject({ error: { code: 'REQUEST_INVALID', message: expect.stringContaining('erased') } });
+  });
+
+  it("refuses the shop's replaced token and a session that has signed out, but not the others", slow, async () => {
+    const sample = await serveInPlace();
+    const { replacedShopToken, cookies, keys } = sample.answers;
+    expect(await sample.order(plainOrders.sale, replacedShopToken)).toMatchObject({ error: { code: 'UNAUTHORIZED' } });
+    expect(await sample.order(plainOrders.sale)).toMatchObject({ key: keys.web });
+    expect(await sample.staffPage(cookies!.valid)).toContain('admin-clerk');
+    expect(await sample.staffPage(cookies!.ended)).not.toContain('admin-clerk');
+  });
+
+  it('does not carry out a form again that a clerk has posted', slow, async () => {
+    const sample = await serveInPlace();
+    const readKey = () => sample.clerk('office', 'key', keyForm.customer);
+    const key = await readKey();
+    await sample.submit('/replace-key', keyForm);
+    expect(await readKey()).toBe(key);
+    await sample.submit('/replace-key', { ...keyForm, formId: 'form-2' });
+    expect(await readKey()).not.toBe(key);
   });
 }

@@ -45,7 +45,23 @@ export interface ShopAnswers {
   /** The output of `lic customers NAME --json`, by customer. */
   readonly customers: Readonly<Record<string, object>>;
   readonly orders: WaitingList;
+  /** From 2.0.0 on: the key of the erased customer. */
+  readonly erased?: { readonly key: string };
+  /** From 2.0.0 on: the shop's first token. */
+  readonly replacedShopToken?: string;
+  /** From 2.0.0 on: two sessions of `admin-clerk` on the staff's page, one of which has signed out. */
+  readonly cookies?: { readonly valid: string; readonly ended: string };
 }
+
+/** The sale to a customer who was then erased. */
+export const erasedSale = {
+  type: 'sale',
+  customer: 'gone',
+  reference: 'gone-1',
+  products: { studio: 1 },
+  for: '2098-12-31',
+  machines: 1,
+} as const;
 
 /** Orders of a shop without subscriptions, in the sequence of their arrival. The last three wait. */
 export const plainOrders = {
@@ -54,3 +70,14 @@ export const plainOrders = {
   fewerMachines: { type: 'renewal', customer: 'web', reference: 'web-2', until: '2099-12-31', machines: 2 },
   beforeItsSale: { type: 'renewal', customer: 'early', reference: 'early-2', until: '2099-12-31' },
 } as const;
+
+/** The form with which `admin-clerk` has replaced a key, from 2.0.0 on. */
+export const keyForm = { customer: 'rekeyed', formId: 'form-1', confirmed: 'yes' } as const;
+
+/** Posts a form of the staff's page as a browser does. It must succeed. Resolves to the headers of the answer. */
+export async function postForm(url: string, fields: Readonly<Record<string, string>>, cookie = ''): Promise<Headers> {
+  const headers = { 'sec-fetch-site': 'same-origin', cookie };
+  const answer = await fetch(url, { method: 'POST', headers, body: new URLSearchParams(fields), redirect: 'manual' });
+  if (answer.status !== 303) throw new Error(`${url}: ${await answer.text()}`);
+  return answer.headers;
+}

@@ -1,6 +1,4 @@
-import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { execFileAsync } from '@lic/support/children';
 import { inRepository } from '@lic/support/repository';
 import type { PostedOrder } from './shop-sample.ts';
 
@@ -30,7 +28,7 @@ interface OfficeAccess {
   readonly token: string;
 }
 
-/** Plays Stripe's events to the webhook in `examples/shop` of a release, which posts its orders to a service. */
+/** Plays Stripe's events to the webhook in `examples/shop`, which posts its orders to a service. */
 export class StripeExample {
   /** The orders that the webhook has made from invoices, by their references. */
   readonly periods: Record<string, PostedOrder> = {};
@@ -43,22 +41,9 @@ export class StripeExample {
     this.#shop = { office, secret: 'whsec_sample', links: new Map<string, string>(), deliverKey() {} };
   }
 
-  /** Unpacks the commit's example into the new directory `directory`, where it gets this repository's `stripe`. */
-  static async load(commit: string, directory: string, office: OfficeAccess): Promise<StripeExample> {
-    const archive = join(directory, 'sources.tar');
-    await mkdir(directory);
-    await execFileAsync('git', ['archive', '-o', archive, `${commit}:examples/shop/src`], { cwd: inRepository('.') });
-    await execFileAsync('tar', ['-xf', archive, '-C', directory]);
-    await symlink(inRepository('examples/shop/node_modules'), join(directory, 'node_modules'));
-    return StripeExample.#open(directory, office);
-  }
-
   /** The example in the working tree. */
-  static ofToday(office: OfficeAccess): Promise<StripeExample> {
-    return StripeExample.#open(inRepository('examples/shop/src'), office);
-  }
-
-  static async #open(directory: string, office: OfficeAccess): Promise<StripeExample> {
+  static async ofToday(office: OfficeAccess): Promise<StripeExample> {
+    const directory = inRepository('examples/shop/src');
     const samples = await import(join(directory, 'samples.ts'));
     const { orderOf } = await import(join(directory, 'invoice-order.ts'));
     return new StripeExample({ ...samples, orderOf }, office);
