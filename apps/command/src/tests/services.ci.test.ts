@@ -114,5 +114,5 @@ it("explains a service's request by the rules on its account too", async () => {
     stdout: expect.stringMatching(/MAX_REACHED.*assuming host desk, where batch holds/s),
   });
   const { stdout } = await triad.lic('policy', 'explain', 'eve', 'mesh', '--via', 'batch');
-  expect(stdout).toMatch(/allows eve .* denied now: MAX_REACHED.*1 of 1 are held/s);
+  expect(stdout).toMatch(/denies eve .*: MAX_REACHED.*1 of 1 are held/s);
 });

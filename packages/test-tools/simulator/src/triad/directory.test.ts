@@ -162,7 +162,7 @@ it('raises a notice for a group that was never read, as after restoring an older
 
 it.each([
   ['No directory service is configured', { directory: undefined }],
-  ['require ledger version 11, but version 10 is active', { ledgerVersions: { min: 1, max: 10 } }],
+  ['ledger version 11, but version 10 is active', { ledgerVersions: { min: 1, max: 10 } }],
 ])('refuses a directory group with the answer "%s"', async (answer, changes) => {
   const { ask } = await start((server) => Object.assign(server, changes));
   const refusal = { t: 'error', message: expect.stringContaining(answer) };
