@@ -120,7 +120,7 @@ export class AdminService {
     try {
       return await withRecord(this.#context, { request, by }, () => carryOut(this.#context, request, by));
     } catch (error) {
-      throw withHoldAdvice(error, this.#context.options);
+      throw withHoldAdvice(error, this.#context.options, this.#context.roster.servers.length);
     }
   }
 }

@@ -37,12 +37,13 @@ export function versionFacts(
 }
 
 /**
- * A refusal that needs a newer ledger version advises an upgrade, which is not enough while any server holds it. Hosted
- * servers have no hold of their own.
+ * A refusal that needs a newer ledger version advises an upgrade, which is not enough while any server holds it. Only a
+ * single server can be sure that none does.
  */
-export function withHoldAdvice(error: unknown, options: Pick<ServerOptions, 'holdUpgrade' | 'host'>): unknown {
-  if (options.host !== undefined || !isLicError(error, 'LEDGER_VERSION')) return error;
-  const cause = options.holdUpgrade === true ? 'The upgrade is on hold, so' : 'If the upgrade is on hold,';
+export function withHoldAdvice(error: unknown, options: UpgradeHoldParts['options'], serverCount: number): unknown {
+  const isHeldHere = options.holdUpgrade === true;
+  if (!isLicError(error, 'LEDGER_VERSION') || (serverCount === 1 && !isHeldHere)) return error;
+  const cause = isHeldHere ? 'The upgrade is on hold, so' : 'If the upgrade is on hold,';
   const message = `${error.message} ${cause} you must also finalize it by removing \`holdUpgrade\`.`;
   return new LicError(error.code, message, { details: error.details, cause: error });
 }
