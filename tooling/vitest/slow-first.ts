@@ -23,6 +23,8 @@ const slowFiles: readonly string[] = [
   'labs/e2e/src/released/side-by-side.ci.test.ts',
   'packages/test-tools/simulator/src/seeds/seeds.ci.test.ts',
   'packages/vendor-side/vendor-office/src/ten-years.ci.test.ts',
+  'packages/vendor-side/vendor-office/src/sales/promise.ci.test.ts',
+  'packages/test-tools/simulator/src/month/month.ci.test.ts',
   'packages/test-tools/simulator/src/planted/planted-search.ci.test.ts',
   'packages/test-tools/simulator/src/triad/reconnect-storm.ci.test.ts',
   'tooling/checks/models.ci.test.ts',
