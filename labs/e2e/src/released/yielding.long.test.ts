@@ -53,7 +53,8 @@ describePreviousRelease((released) => {
     await status('the upgraded site yields', yields);
     await triad.stopServer(3);
     // With a standby of the previous release, which has to apply the same entries with the same result.
-    await succeeds(today, 1, 'transfer', serverNames[0]);
+    const { inControl } = await status('a leader', (report) => report.inControl !== null);
+    if (inControl !== 1) await succeeds(today, 1, 'transfer', serverNames[0]);
     await restart(released(), 2);
     await succeeds(today, 1, 'recover', '--rolled-back', '--yes');
     expect(await status('a quorum', () => true)).toMatchObject({ yieldsTo: [] });
