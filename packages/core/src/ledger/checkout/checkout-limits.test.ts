@@ -96,11 +96,12 @@ describe('if more is due than one command ends', () => {
 });
 
 describe('the number of checkouts that fit', () => {
-  function fitting(features: readonly TestFeature[], ledgerVersion: number): number {
+  /** The count, and the limit that the denial of one more cites. */
+  function fitting(features: readonly TestFeature[], ledgerVersion: number): [number, string | undefined] {
     const ann = new LedgerFixture(features, { ledgerVersion }).client('ann');
-    let count = 0;
-    while (count < 100 && ann.checkout('cad', { waitMs: 1000 }).kind !== 'denied') count++;
-    return count;
+    const replies = Array.from({ length: 10 }, () => ann.checkout('cad', { waitMs: 1000 }));
+    const [denial, ...later] = replies.flatMap((reply) => (reply.kind === 'denied' ? reply.denial : []));
+    return [replies.length - later.length - 1, denial?.rule?.text];
   }
   const plenty = { name: 'cad', count: 1000 };
 
@@ -112,8 +113,9 @@ describe('the number of checkouts that fit', () => {
       queuePerFeatureMax: 2,
     });
     const versions = [serviceLimitsVersion - 1, serviceLimitsVersion];
-    expect(versions.map((version) => fitting([plenty], version))).toEqual([5, 7]);
-    expect(versions.map((version) => fitting([cad], version))).toEqual([2, 3]);
+    // A denial is part of the state, so it must cite the limit that the previous release has.
+    expect(versions.flatMap((version) => fitting([plenty], version))).toEqual([5, '5', 7, '7']);
+    expect(versions.flatMap((version) => fitting([cad], version))).toEqual([2, '1', 3, '2']);
   });
 
   // The limit decides about denials, so all servers of a ledger version must compute the same one.
@@ -122,10 +124,10 @@ describe('the number of checkouts that fit', () => {
     ['vendor data of any feature', [{ name: 'cam', count: 1, vendorData: '€€' }, plenty], 344],
     ['a grant from a suite', [{ name: 'all', count: 1000, suite: [{ name: 'cad', version: '1.0' }] }], 382],
   ])('in a session follows the size of %s in a resume', (_, features, bytes) => {
-    const counts = [3 * bytes - 1, 3 * bytes].map((listedGrantsBytesMax) => {
+    const counts = [3 * bytes - 1, 3 * bytes].flatMap((listedGrantsBytesMax) => {
       lowerLimits({ listedGrantsBytesMax });
       return fitting(features, serviceLimitsVersion);
     });
-    expect(counts).toEqual([2, 3]);
+    expect(counts).toEqual([2, '2', 3, '3']);
   });
 });

@@ -22,10 +22,10 @@ import { seatsAtMost } from '../pools/free-seats.ts';
 import { ownSeat, seatToName } from '../pools/named-seat-assignment.ts';
 import { isNamed } from '../pools/named-users.ts';
 import { activeSources, fittingSources } from '../pools/sources.ts';
+import { grantsPerSessionMax, queuePerFeatureMax } from '../state/checkout-limits.ts';
 import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Session, Source } from '../state/records.ts';
-import { grantsPerSessionMax, queuePerFeatureMax } from './checkout-limits.ts';
 import {
   firstOffered,
   firstOwnReserved,

@@ -7,10 +7,10 @@ import { denyHopeless } from '../denials/hopeless-denials.ts';
 import type { Request } from '../policy/reach.ts';
 import type { Part } from '../pools/claims.ts';
 import { lingersFor, relinger } from '../pools/lingering.ts';
+import { grantsPerSessionMax } from '../state/checkout-limits.ts';
 import { holderFor } from '../state/holder-identity.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Grant, Linger, Session } from '../state/records.ts';
-import { grantsPerSessionMax } from './checkout-limits.ts';
 import { type Decision, decideCheckout, isLackOfSeats, requestOf } from './decide-checkout.ts';
 import { dropGrant, takeGrant } from './grants.ts';
 

@@ -4,6 +4,7 @@ import { termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { Need } from '../pools/claims.ts';
 import { fittingSources, versionOf } from '../pools/sources.ts';
+import { grantsPerSessionMax, queuePerFeatureMax } from '../state/checkout-limits.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { Feature, Pool, Source } from '../state/records.ts';
 
@@ -31,8 +32,7 @@ const anything: Need = { version: undefined, releasedAtMs: undefined };
 function ruleOf(state: LedgerState, denial: Denial, feature: Feature | undefined): DenialRule {
   const { code } = denial;
   const { source, field = '', states }: DenialCodeEntry = denialCodes[code];
-  if (source !== 'license')
-    return { source, where: field, text: states ?? String(ledgerLimits[field as keyof typeof ledgerLimits]) };
+  if (source !== 'license') return { source, where: field, text: states ?? String(activeLimit(state, field)) };
   const sources = feature?.sources ?? [];
   // A feature without seats of its own is licensed by the suite or tokens that cover it.
   const [first] = sources;
@@ -40,6 +40,13 @@ function ruleOf(state: LedgerState, denial: Denial, feature: Feature | undefined
   const said = code === 'VERSION_NOT_LICENSED' && first?.covered !== undefined ? listOf(first.pool) : field;
   const where = code === 'UNKNOWN_FEATURE' ? `features[].${field}` : `features[${name}].${said}`;
   return { source, where, text: sources.length === 0 ? listed(featureNames(state)) : licenseText(field, sources) };
+}
+
+/** Some limits depend on the ledger version, and all its servers must store the same text. */
+function activeLimit(state: LedgerState, field: string): number {
+  if (field === 'grantsPerSessionMax') return grantsPerSessionMax(state);
+  if (field === 'queuePerFeatureMax') return queuePerFeatureMax(state);
+  return ledgerLimits[field as keyof typeof ledgerLimits];
 }
 
 /** The value of a field of the license, for each of the pools. */

@@ -1,7 +1,7 @@
 import { serviceLimitsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
-import type { LedgerState } from '../state/ledger-state.ts';
-import type { Pool } from '../state/records.ts';
+import type { LedgerState } from './ledger-state.ts';
+import type { Pool } from './records.ts';
 
 /** Upper bounds for the parts of a grant in the answer to a resume, without their texts, in bytes of JSON. */
 const listedBytes = { grant: 315, takes: 55, vendorData: 15 } as const;
