@@ -106,7 +106,7 @@ export interface TestRelays {
   readonly ended: ClientLink[];
 }
 
-export function makeRelays(): TestRelays {
+export function makeRelays({ hasHolderFields = true } = {}): TestRelays {
   const [up, down] = [new TestPeerLink('control'), new TestPeerLink('standby')];
   up.other = down;
   down.other = up;
@@ -126,7 +126,7 @@ export function makeRelays(): TestRelays {
   const status = (state: LeaderView['state']): RelaysParts['status'] => ({
     view: () => ({ state, term: 1, leader: 'control', trouble: null }),
     isServing: state === 'in-control',
-    hasHolderFields: state === 'in-control',
+    hasHolderFields: hasHolderFields && state === 'in-control',
     onChange() {},
     changed() {},
   });

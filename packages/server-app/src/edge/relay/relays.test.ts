@@ -62,6 +62,16 @@ describe('a relay', () => {
     expect([sent.includes('heartbeat'), sent.includes('exiting')]).toEqual([true, false]);
   });
 
+  it.each([true, false])('passes on a label only if the leader takes it: %s', (hasHolderFields) => {
+    const { standby, up } = makeRelays({ hasHolderFields });
+    const request = { id: 1, session, seq: 2, awaited: 2, attempt: 1, epoch: 1, feature: 'cad', count: 1 };
+    for (const kind of [{ t: 'checkout' }, { t: 'consume', consumption: session }] as const) {
+      standby.pass(testClient(1), { ...kind, ...request, label: 'job' });
+      const sent = new TextDecoder().decode(up.sent.at(-1));
+      expect([sent.includes(kind.t), sent.includes('label')]).toEqual([true, hasHolderFields]);
+    }
+  });
+
   it('ends when the client disconnects, which never counts as an orderly end', () => {
     const client = testClient(1);
     test.standby.pass(client, heartbeat);

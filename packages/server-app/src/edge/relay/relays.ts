@@ -5,6 +5,8 @@ import type { ClientLink } from '../clients/client-link.ts';
 import { errorReply } from '../clients/refusals.ts';
 import { RelayLink, type RelayLinkOwner, type Serving } from './relay-link.ts';
 
+type Request = Exclude<ClientMessage, HelloMessage>;
+
 /** The dependencies of {@link Relays}. */
 export interface RelaysParts extends Pick<RelayLinkOwner, 'accept' | 'onEnded'> {
   readonly logger: Logger;
@@ -63,13 +65,11 @@ export class Relays {
   }
 
   /** Relays a client's message to the leader. Returns false if this server can't do that. */
-  pass(client: ClientLink, message: Exclude<ClientMessage, HelloMessage>): boolean {
+  pass(client: ClientLink, message: Request): boolean {
     const leaderLink = this.#leaderLink;
     if (!client.mayBeRelayed || client.protocol > (leaderLink?.protocolMax ?? 0)) return false;
-    // The leader may not know `exiting`, and never sees the close of a relayed connection.
-    const relayed = message.t === 'heartbeat' ? { ...message, exiting: undefined } : message;
     // A dropped heartbeat gets no answer, so it extends no lease.
-    if (leaderLink?.pass(client, relayed) === false && 'id' in message)
+    if (leaderLink?.pass(client, this.#forLeader(message)) === false && 'id' in message)
       client.send(errorReply('BUSY', 'Too many requests are queued for forwarding to the leader.', { id: message.id }));
     return true;
   }
@@ -77,6 +77,13 @@ export class Relays {
   /** Ends the relay of a client whose connection has ended. */
   closed(client: ClientLink): void {
     for (const link of this.#links.values()) link.leave(client, "The client's connection was closed.");
+  }
+
+  /** Leaves out the optional fields for which a leader of the previous release would refuse the message. */
+  #forLeader(message: Request): Request {
+    // No leader sees the close of a relayed connection, so none has a use for `exiting`.
+    if (message.t === 'heartbeat') return { ...message, exiting: undefined };
+    return 'label' in message && !this.hasHolderFields ? { ...message, label: undefined } : message;
   }
 
   get #leaderLink(): RelayLink | undefined {
