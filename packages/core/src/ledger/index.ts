@@ -32,6 +32,8 @@ export {
   lastingYieldVersion,
   leaseExtensionVersion,
   ledgerVersions,
+  limitWaitsVersion,
+  manyKeysVersion,
   movedSeatsVersion,
   oldestReleaseFor,
   personalKeysVersion,

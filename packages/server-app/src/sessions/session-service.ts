@@ -9,6 +9,7 @@ import type { BorrowRequests } from './borrows/borrow-requests.ts';
 import type { ClientActivity } from './holds/client-activity.ts';
 import type { ReturnEstimate } from './holds/return-estimate.ts';
 import { handsOutClosedSeat, markClosedGrants } from './replies/closed-seats.ts';
+import { heldDenial } from './replies/held-denial.ts';
 import { replyMessage } from './replies/session-replies.ts';
 import { keyReuseOf } from './requests/reused-key.ts';
 import { isSeatRequest, itemsOf, namesIn } from './requests/seat-request.ts';
@@ -152,9 +153,10 @@ export class SessionService {
     );
     this.#components.lastChance.denied(denial.code);
     const request = { session, requester, items: isSeatRequest(message) ? itemsOf(message) : [] };
+    const explained = message.t === 'checkout' ? heldDenial(denial, ledger.summary().ledgerVersion) : denial;
     return replyMessage(
       { id, seq, claimed, userKey: ledger.userKey, seesNames },
-      { ...reply, denial: this.#components.withTimes(denial, request) },
+      { ...reply, denial: this.#components.withTimes(explained, request) },
     );
   }
 
