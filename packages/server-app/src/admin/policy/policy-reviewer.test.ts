@@ -1,5 +1,6 @@
+import { ledgerLimits } from '@lic/core/internal';
 import { createVirtualWorld } from '@lic/testkit';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { PolicyReviewer, pendingChecksMax } from './policy-reviewer.ts';
 
 const reviewer = new PolicyReviewer({ runtime: createVirtualWorld({ seed: 1 }).runtime('server') });
@@ -39,16 +40,16 @@ it('accepts a rule for a feature that has expired, with a remark on its line', a
   expect(reviewed).toMatchObject({ errors: [], remarks: [{ line: 4 }] });
 });
 
-it('refuses a policy that no log entry can hold while an upgrade is held, and takes the same users as a group', {
-  tags: 'slow',
-}, async () => {
-  const name = 'f'.repeat(64);
-  const users = Array.from({ length: 11_000 }, (_, at) => `u${at}`);
+it('refuses a policy that the log has no room for, and takes the same users as a group', async () => {
+  const real = { ...ledgerLimits };
+  onTestFinished(() => void Object.assign(ledgerLimits, real));
+  Object.assign(ledgerLimits, { policyBytesMax: 5_000 });
+  const users = Array.from({ length: 100 }, (_, at) => `u${at}`);
   const check = (rules: string, members = '') =>
     reviewer.readForCheck({
-      text: `policy: 1\ngroups: {g: [${members}]}\nfeatures: {${name}: {exclude: [${rules}]}}`,
-      features: [{ name, version: '1.0', count: 1 }],
+      text: `policy: 1\ngroups: {g: [${members}]}\nfeatures: {cad: {exclude: [${rules}]}}`,
+      features: [{ name: 'cad', version: '1.0', count: 1 }],
     });
-  await expect(check(users.map((user) => `user: ${user}`).join())).rejects.toThrow('Finish the upgrade first');
+  await expect(check(users.map((user) => `user: ${user}`).join())).rejects.toThrow('with rules for groups');
   await expect(check('group: g', users.join())).resolves.toMatchObject({ errors: [] });
 });

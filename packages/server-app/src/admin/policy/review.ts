@@ -1,6 +1,6 @@
 import type { LicenseFeature, PolicyDocument } from '@lic/core';
 import { ledgerLimits } from '@lic/core/internal';
-import { fitsOneCommand, policyBytes, policyPartsVersion, policyUnder } from '@lic/core/internal/ledger';
+import { policyBytes, policyUnder } from '@lic/core/internal/ledger';
 import { listedIssues } from '@lic/core/internal/policy';
 import {
   checkPolicy,
@@ -9,13 +9,12 @@ import {
   type PolicyIssue,
   reviewPolicy,
 } from '@lic/core/internal/policy-text';
-import { commandBytesMax } from '@lic/interfaces';
 
 /** A policy's text, and the features of the active license. */
 export interface ReviewRequest extends PolicyCheckOptions {
   readonly text: string;
   readonly features: readonly LicenseFeature[];
-  /** The active ledger version, which decides whether case is ignored by default, and the largest policy. */
+  /** The active ledger version, which decides whether case is ignored by default. */
   readonly ledgerVersion?: number;
 }
 
@@ -40,7 +39,7 @@ export function review({ text, features, ledgerVersion = 0, ...options }: Review
     const { document, warnings, featureLines, directoryLines = new Map<string, number>() } = reviewPolicy(text);
     const check = (one: PolicyDocument) => checkPolicy(one, features, { ...options, featureLines });
     const issues = [
-      ...sizeIssues(text, document, ledgerVersion),
+      ...sizeIssues(text, document),
       ...ruleIssues(document, policyUnder(ledgerVersion, document, text), check),
     ];
     const errors = listedIssues(issues.filter(({ isRemark }) => isRemark !== true));
@@ -72,14 +71,10 @@ function ruleIssues(
 }
 
 /** The log has the text and the parsed rules, so very many short rules can exceed its limit within the other limits. */
-function sizeIssues(text: string, document: PolicyDocument, ledgerVersion: number): readonly PolicyIssue[] {
-  const { policyBytesMax, smallPolicyCharsMax } = ledgerLimits;
+function sizeIssues(text: string, document: PolicyDocument): readonly PolicyIssue[] {
+  const { policyBytesMax } = ledgerLimits;
   const bytes = policyBytes(text, document);
-  if (bytes > policyBytesMax) {
-    const message = `the file and its rules take up ${bytes} bytes in the log; the limit is ${policyBytesMax}. Replace rules for individual users or hosts with rules for groups.`;
-    return [{ line: 1, message }];
-  }
-  if (ledgerVersion >= policyPartsVersion || fitsOneCommand(text, document)) return [];
-  const message = `the file has ${text.length} characters, and takes up ${bytes} bytes in the log with its rules. More than ${smallPolicyCharsMax} characters or ${commandBytesMax} bytes need ledger version ${policyPartsVersion}, but version ${ledgerVersion} is active. Finish the upgrade first.`;
+  if (bytes <= policyBytesMax) return [];
+  const message = `the file and its rules take up ${bytes} bytes in the log; the limit is ${policyBytesMax}. Replace rules for individual users or hosts with rules for groups.`;
   return [{ line: 1, message }];
 }

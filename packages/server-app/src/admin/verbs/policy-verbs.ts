@@ -1,8 +1,10 @@
 import type { Ledger, PolicyDocument, PolicyPreview } from '@lic/core';
-import { ignoresUserCase, ruleText } from '@lic/core/internal';
+import { ignoresUserCase, ledgerLimits, ruleText } from '@lic/core/internal';
 import {
+  fitsOneCommand,
   foldedNamesVersion,
   policyCommands,
+  policyPartsVersion,
   policyUnder,
   policyVersionProblem,
   wordedRefusal,
@@ -10,7 +12,7 @@ import {
 import { groupChangesInSteps, hostWarnings, reorderedReservations } from '@lic/core/internal/policy';
 import type { PolicyIssue } from '@lic/core/internal/policy-text';
 import { plainYaml } from '@lic/core/internal/yaml';
-import { LicError } from '@lic/interfaces';
+import { commandBytesMax, LicError } from '@lic/interfaces';
 import { plural, pluralForm } from '@lic/runtime/internal/text';
 import { revisionOf } from '../../observe/status/policy-revision.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
@@ -27,7 +29,7 @@ import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 export const policyCheck: Verb<'policyCheck'> = async (context, request) => {
   const text = plainYaml(request.text);
   const policy = await context.policyReviewer.readForCheck(reviewRequest(context, text));
-  assertKnownToLedger(context, policy.document);
+  assertKnownToLedger(context, text, policy.document);
   const applied = asApplied(context, policy, text);
   const newGroups = await context.directory.newGroups.read(policy, 'check');
   const preview = await inQuerySlices(context, previewOf(context, applied.document, newGroups));
@@ -42,7 +44,7 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   const { ledger, commit, policyReviewer } = context;
   const policy = await policyReviewer.read(reviewRequest(context, text));
   const { document } = policy;
-  assertKnownToLedger(context, document);
+  assertKnownToLedger(context, text, document);
   const assertUnchanged = () => ifRevision === undefined || assertRevision(ledger.policy()?.text, ifRevision, text);
   assertUnchanged();
   const newGroups = await context.directory.newGroups.read(policy, 'apply');
@@ -60,9 +62,15 @@ async function replacePolicy(context: VerbContext, { text, ifRevision }: Paramet
   return outcomeOf([message, ...summaryOf(preview, 'are'), ...linesOf(issues)], facts);
 }
 
-function assertKnownToLedger({ ledger }: VerbContext, document: PolicyDocument): void {
-  const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
+function assertKnownToLedger({ ledger }: VerbContext, text: string, document: PolicyDocument): void {
+  const { ledgerVersion } = ledger.summary();
+  const tooNew = policyVersionProblem(document, ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${wordedRefusal(tooNew)} Update all servers first.`);
+  if (ledgerVersion >= policyPartsVersion || fitsOneCommand(text, document)) return;
+  throw new LicError(
+    'LEDGER_VERSION',
+    `A policy of more than ${ledgerLimits.smallPolicyCharsMax} characters, or ${commandBytesMax} bytes with its parsed rules, requires ledger version ${policyPartsVersion}, but version ${ledgerVersion} is active. Upgrade all servers first.`,
+  );
 }
 
 function reviewRequest(context: VerbContext, text: string): ReviewRequest {

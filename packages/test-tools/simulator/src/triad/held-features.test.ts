@@ -14,9 +14,7 @@ features:
   merge: { exclude: [{ group: guests }] }`;
 const dated = `${noPolicy}\nprices: { currency: EUR, features: { compare: { perYear: 1, from: 2027-01-01 } } }`;
 const done = 'done';
-const refused = expect.stringMatching(
-  /ledger version 16.* (finalize it by removing `holdUpgrade`|Finish the upgrade)/s,
-);
+const refused = expect.stringMatching(/^LEDGER_VERSION: .*ledger version 16.* finalize it by removing `holdUpgrade`/);
 
 /** A triad in which only a standby holds the upgrade, and whose configurations have another lease than the log. */
 async function heldSite() {
@@ -53,10 +51,10 @@ async function heldSite() {
     holder,
     leader,
     ledger,
-    /** The refusal's message, or `done`. */
+    /** The refusal's reason and message, or `done`. */
     async send(request: AdminRequest): Promise<string> {
       const answer = await ask(request);
-      return answer.t === 'error' ? answer.message : done;
+      return answer.t === 'error' ? `${answer.details?.['reason']}: ${answer.message}` : done;
     },
     /** The grant as the ledger has it, or the code of the failure. */
     take: (user: string, options: CheckoutOptions = {}, feature = 'compare'): Promise<unknown> =>
