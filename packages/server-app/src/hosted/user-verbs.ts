@@ -1,6 +1,12 @@
 import type { Ledger, PersonalKeyViews, UserHoldings } from '@lic/core';
-import { holderFieldsVersion, licenseKeyCredential, personalKeysVersion } from '@lic/core/internal/ledger';
-import { LicError } from '@lic/interfaces';
+import { ledgerLimits } from '@lic/core/internal';
+import {
+  holderFieldsVersion,
+  licenseKeyCredential,
+  manyKeysVersion,
+  personalKeysVersion,
+} from '@lic/core/internal/ledger';
+import { isLicError, LicError } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { plural } from '@lic/runtime/internal/text';
 import { noPersonalKeys } from '../admin/verbs/refused-user-verbs.ts';
@@ -97,14 +103,18 @@ async function userAdd(
     })),
   );
   if (dryRun !== true) {
-    await context.commit({
-      kind: 'userAdd',
-      users,
-      ...(isJob !== undefined && { isJob }),
-      ...(knowsServices && isService !== undefined && { isService }),
-      ...(untilMs !== undefined && { untilMs }),
-      ...(replace !== undefined && { replace }),
-    });
+    await context
+      .commit({
+        kind: 'userAdd',
+        users,
+        ...(isJob !== undefined && { isJob }),
+        ...(knowsServices && isService !== undefined && { isService }),
+        ...(untilMs !== undefined && { untilMs }),
+        ...(replace !== undefined && { replace }),
+      })
+      .catch((error: unknown) => {
+        throw withLaterLimit(error, context.ledger);
+      });
     await keepAtHost(issuer);
   }
   // The ledger decides, because another administrator may have been faster.
@@ -120,6 +130,14 @@ async function userAdd(
     message: `${dryRun === true ? 'This would issue' : 'Issued'} ${keysText(added.length)}.`,
     result: { label: issuer.label, added, skipped, ...expiry, isRequired: keys.requiresPersonalKeys() },
   };
+}
+
+/** The ledger advises to remove keys, which is needless if its limit is about to rise. */
+function withLaterLimit(error: unknown, ledger: Pick<Ledger, 'summary'>): unknown {
+  if (!isLicError(error, 'TOO_MANY_USERS') || ledger.summary().ledgerVersion >= manyKeysVersion) return error;
+  const { personalKeysMax, smallPersonalKeysMax } = ledgerLimits;
+  const message = `At most ${smallPersonalKeysMax} names can have a personal key for now. The limit rises to ${personalKeysMax} once the vendor has upgraded all hosting processes.`;
+  return new LicError(error.code, message, { cause: error });
 }
 
 async function userRemove(
@@ -214,7 +232,7 @@ function requireVersion(ledger: Pick<Ledger, 'summary'>, version: number, what: 
   if (ledgerVersion < version)
     throw new LicError(
       'LEDGER_VERSION',
-      `${what} require ledger version ${version}, but version ${ledgerVersion} is active. Try again once your vendor has upgraded all hosting processes.`,
+      `${what} require ledger version ${version}, but version ${ledgerVersion} is active.`,
     );
 }
 

@@ -11,6 +11,8 @@ export interface UpgradeHoldParts {
   readonly ledger: Pick<Ledger, 'summary'>;
 }
 
+type AdviceOptions = Pick<ServerOptions, 'holdUpgrade' | 'host'>;
+
 /** The highest ledger version that a server can apply, whether or not it holds the upgrade. */
 export function supportedVersion(options: UpgradeHoldParts['options']): number {
   return (options.ledgerVersions ?? ledgerVersions).max;
@@ -36,14 +38,18 @@ export function versionFacts(
   };
 }
 
-/**
- * A refusal that needs a newer ledger version advises an upgrade, which is not enough while any server holds it. Only a
- * single server can be sure that none does.
- */
-export function withHoldAdvice(error: unknown, options: UpgradeHoldParts['options'], serverCount: number): unknown {
-  const isHeldHere = options.holdUpgrade === true;
-  if (!isLicError(error, 'LEDGER_VERSION') || (serverCount === 1 && !isHeldHere)) return error;
-  const cause = isHeldHere ? 'The upgrade is on hold, so' : 'If the upgrade is on hold,';
-  const message = `${error.message} ${cause} you must also finalize it by removing \`holdUpgrade\`.`;
-  return new LicError(error.code, message, { details: error.details, cause: error });
+/** Adds to a refusal that needs a newer ledger version what keeps the active one. */
+export function withHoldAdvice(error: unknown, options: AdviceOptions, serverCount: number): unknown {
+  if (!isLicError(error, 'LEDGER_VERSION')) return error;
+  const advice = holdAdvice(options, serverCount);
+  if (advice === undefined) return error;
+  return new LicError(error.code, `${error.message} ${advice}`, { details: error.details, cause: error });
+}
+
+/** An upgrade is not enough while any server holds it. Only a single server can be sure that none does. */
+function holdAdvice({ holdUpgrade, host }: AdviceOptions, serverCount: number): string | undefined {
+  if (host !== undefined) return 'For hosted seats, try again once the vendor has upgraded all hosting processes.';
+  const finalize = 'you must also finalize it by removing `holdUpgrade`.';
+  if (holdUpgrade === true) return `The upgrade is on hold, so ${finalize}`;
+  return serverCount === 1 ? undefined : `If the upgrade is on hold, ${finalize}`;
 }

@@ -1,11 +1,13 @@
 import { type Client, connectTo, createClient } from '@lic/client';
-import { personalPublicKeyOf } from '@lic/core/internal';
-import { holderFieldsVersion } from '@lic/core/internal/ledger';
+import { ledgerLimits, personalPublicKeyOf } from '@lic/core/internal';
+import { holderFieldsVersion, manyKeysVersion } from '@lic/core/internal/ledger';
 import type { AdminRequest } from '@lic/protocol';
 import { personalAccessIdOf } from '@lic/vendor/internal/hosting';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { onPair, type Pair } from './cluster.test.fixture.ts';
 import { accessOf, adminSecret, feature, vendorKey } from './office.ts';
+
+const vendorUpgrades = /once the vendor has upgraded all hosting processes\.$/;
 
 /** The customer's administrator, who hands each new key to a real client. */
 function administratorOf({ cluster, customer: { label, access } }: Pair) {
@@ -91,10 +93,22 @@ it('keeps the kind of a replaced key, but not of a removed one', { tags: 'slow' 
 it("neither issues a service's key nor explains its request under an earlier ledger version", { tags: 'slow' }, () =>
   onPair(async (pair) => {
     const { send, issue } = administratorOf(pair);
-    const refused = { details: { reason: 'LEDGER_VERSION' } };
+    const refused = { message: expect.stringMatching(vendorUpgrades), details: { reason: 'LEDGER_VERSION' } };
     await expect(issue('web', { isService: true })).rejects.toMatchObject(refused);
     await expect(send({ verb: 'policyExplain', feature, user: 'ann', via: 'web' })).rejects.toMatchObject(refused);
     await issue('web', { isService: false });
     expect(await send({ verb: 'userKeys' })).toMatchObject({ users: [{ name: 'web', isJob: false }] });
   }, holderFieldsVersion - 1),
+);
+
+it('says that the limit on keys will rise under an earlier ledger version', { tags: 'slow' }, () =>
+  onPair(async (pair) => {
+    const real = { ...ledgerLimits };
+    onTestFinished(() => void Object.assign(ledgerLimits, real));
+    Object.assign(ledgerLimits, { smallPersonalKeysMax: 0 });
+    await expect(administratorOf(pair).issue('ann')).rejects.toMatchObject({
+      message: expect.stringMatching(vendorUpgrades),
+      details: { reason: 'TOO_MANY_USERS' },
+    });
+  }, manyKeysVersion - 1),
 );
