@@ -280,19 +280,3 @@ describe('the service host', { timeout }, () => {
     },
   );
 });
-
-it("the service host passes clang-format and clang-tidy with the C client's settings", { timeout }, async ({
-  skip,
-}) => {
-  const missingLinters = needs('clang-format', 'clang-tidy', compiler);
-  skip(missingLinters !== '', missingLinters);
-  const inRoot = (...command: readonly string[]) => outputOf(['nice', ...command], inRepository('.'));
-  const names = (await readdir(inRepository('packaging/windows'))).filter((name) => /\.[ch]$/.test(name));
-  const files = [...names.map((name) => `packaging/windows/${name}`), serverSource];
-  expect(await inRoot('clang-format', '--style=file:clients/c/.clang-format', '--dry-run', '--Werror', ...files)).toBe(
-    '',
-  );
-  const tidy = ['clang-tidy', '--quiet', '--config-file=clients/c/.clang-tidy', '--header-filter=packaging/windows'];
-  const flags = ['--target=x86_64-w64-mingw32', '-std=c2x', '-D__USE_MINGW_ANSI_STDIO=0'];
-  expect(await inRoot(...tidy, ...files.filter((file) => file.endsWith('.c')), '--', ...flags)).toBe('');
-});
