@@ -10,6 +10,7 @@ import {
   licenseText,
   startMs,
   testSettings,
+  type Unstamped,
 } from './testing/ledger-fixture.ts';
 
 describe('an opened ledger', () => {
@@ -119,5 +120,56 @@ describe('before open', () => {
     const reply = fixture.reply({ ...again, settings: testSettings, isNew: true, ledgerVersion: 1 });
     expect(reply).toMatchObject({ kind: 'rejected', code: 'FORMED_ALREADY' });
     expect(fixture.pool('x')).toBeUndefined();
+  });
+});
+
+it('gives `runInSlices` the work of a policy, whole or in parts, and of no other command', () => {
+  const commands: Unstamped[] = [
+    { kind: 'policy', text: '', document: { groups: {}, hostGroups: {}, rules: [] } },
+    { kind: 'policyPart', revision: 'first', part: 0, data: '', textChars: 0 },
+    { kind: 'tick' },
+  ];
+  const ledger = createLedger({ verifyLicense: () => undefined, runInSlices: () => Promise.resolve() });
+  ledger.apply(1, encodeCommand(initializeCommand([{ name: 'compare', count: 1 }])));
+  const isSliced = commands.map((command) => ledger.prepare(encodeCommand({ at: startMs, ...command })) !== undefined);
+  expect(isSliced).toEqual([true, true, false]);
+});
+
+it('stamps each recovery with its own time, whatever a reset did to an earlier one', () => {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
+  const stampMs = () => fixture.ledger.summary().recoveryStampMs;
+  expect(stampMs()).toBeNull();
+  fixture.step(5000, 'accepted');
+  fixture.run({ kind: 'recover' });
+  fixture.reset(5000);
+  expect(stampMs()).toBe(startMs + 5000);
+  fixture.run({ kind: 'recover' });
+  expect(stampMs()).toBe(startMs);
+});
+
+describe('the views of a queue', () => {
+  function twoWaiting() {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 2 }]);
+    const [holder, ann, bob] = [fixture.client('holder'), fixture.client('ann'), fixture.client('bob')];
+    holder.take('compare', { count: 2 });
+    for (const client of [ann, bob]) client.checkout('compare', { waitMs: 1000 });
+    return { ledger: fixture.ledger, holder, bob };
+  }
+
+  it('list all entries that the free seats can serve together', () => {
+    const { ledger, holder } = twoWaiting();
+    holder.goodbye();
+    expect(ledger.assignable(() => true)).toHaveLength(2);
+  });
+
+  it('skip an entry that leaves during the iteration', () => {
+    const { ledger, bob } = twoWaiting();
+    const entries = ledger.queue('compare');
+    bob.goodbye();
+    expect([...entries]).toMatchObject([{ user: 'user-ann' }]);
+  });
+
+  it('are empty for a feature that is not licensed', () => {
+    expect([...twoWaiting().ledger.queue('unknown')]).toEqual([]);
   });
 });

@@ -141,3 +141,26 @@ describe('the fields of an action', () => {
     expect(opened().reply({ ...revoke, fields })).toMatchObject({ code: 'BAD_COMMAND' });
   });
 });
+
+describe('the expiry of a role', () => {
+  it('is recorded, and is absent once the role is granted without one', () => {
+    const fixture = opened();
+    const right = { key: 'key', role: 'viewer' } as const;
+    const { lines } = fixture.run({ kind: 'admin', name: 'ann', right: { ...right, untilMs: fixture.atMs + 1000 } });
+    expect(lines.map(({ line }) => JSON.parse(line))).toMatchObject([
+      { name: 'ann', until: '2026-06-01T00:00:01.000Z' },
+    ]);
+    fixture.run({ kind: 'admin', name: 'ann', right });
+    expect(fixture.ledger.administrators()).toStrictEqual([{ name: 'ann', ...right }]);
+  });
+
+  it('has no known beginning if it was set under ledger version 15, also on a restored server', async () => {
+    const fixture = opened(15);
+    const { ledger } = fixture;
+    add(fixture, 'ann', 'viewer', { untilMs: fixture.atMs + 1000 });
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+    expect(ledger.roleSinceMs?.('ed25519:ann')).toBeUndefined();
+    await ledger.restore(ledger.snapshot());
+    expect(ledger.roleSinceMs?.('ed25519:ann')).toBeUndefined();
+  });
+});

@@ -243,3 +243,35 @@ describe('the ledger version', () => {
 function server(i: number, key: string) {
   return { rank: i + 1, name: `n${i + 1}`, address: `tcp://n${i + 1}:7411`, key };
 }
+
+describe('a reload that removes a drained server', () => {
+  const [first, second, third] = serverKeys;
+  const [fourth, fifth] = ['D', 'E'].map((letter) => `ed25519:${letter.repeat(42)}A`) as [string, string];
+
+  function drainedAfter(keys: readonly string[], ledgerVersion: number = ledgerVersions.current): readonly string[] {
+    const features = [{ name: 'compare', count: 1 }];
+    const fixture = new LedgerFixture(features, { ledgerVersion });
+    fixture.run({ kind: 'drain', server: second, on: true });
+    const license = licenseText(features, { servers: keys.map((key, at) => server(at, key)) });
+    expect(fixture.reply({ kind: 'install', license, licenseHash: otherHash, anyServers: true })).toEqual({
+      kind: 'ok',
+    });
+    return fixture.ledger.summary().drained;
+  }
+
+  it.each([
+    ['adds two servers', [first, third, fourth, fifth]],
+    ['removes another server too', [first, fourth]],
+  ])('drains no new server if it %s', (_, keys) => {
+    expect(drainedAfter(keys)).toEqual([]);
+  });
+
+  it('keeps its drain under ledger version 1', () => {
+    expect([1, 2].map((version) => drainedAfter([first, third, fourth], version))).toEqual([[second], []]);
+  });
+});
+
+it('is not formed under a ledger version that it does not know', () => {
+  const { ledger } = new LedgerFixture([{ name: 'compare', count: 1 }], { ledgerVersion: ledgerVersions.max + 1 });
+  expect(ledger.summary()).toMatchObject({ ledgerVersion: 0, licenseHash: null });
+});

@@ -3,6 +3,7 @@ import type { UserAddCommand } from '../commands/commands.ts';
 import { personalKeysVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { licenseKeyCredential } from '../contract/personal-keys.ts';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
 
 const features = [
@@ -204,4 +205,12 @@ it('limits names and former keys at ledger version 15, also across a snapshot', 
   expect(fixture.client('a').checkout('cad', { credential: 'key-1' })).toMatchObject(denied('KEY_REMOVED'));
   expect(fixture.client('b').checkout('cad', { credential: 'key-2' })).toMatchObject(denied('KEY_REPLACED'));
   expect(add(fixture, 'ann', 'ann-1').kind).toBe('ok');
+});
+
+it('stores when the expiry of a key was set only if it has one', async () => {
+  const fixture = new LedgerFixture(features);
+  add(fixture, 'ann', 'expiring', { untilMs: expiryMs });
+  add(fixture, 'bob', 'lasting');
+  const { personalKeys } = await readSnapshot(fixture.ledger.snapshot());
+  expect(['expiring', 'lasting'].map((key) => personalKeys.get(key)!.sinceMs)).toEqual([startMs, undefined]);
 });

@@ -1,11 +1,12 @@
 import { commandBytesMax } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { parsePolicy } from '../../policy/parse-policy.ts';
+import { encodeCommand } from '../commands/command-codec.ts';
 import { policyCommands } from '../commands/policy-commands.ts';
 import { policyPartsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { createLedger } from '../create-ledger.ts';
-import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { initializeCommand, LedgerFixture, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
 
 const features = [{ name: 'cad', count: 3 }];
 const rules = 'policy: 1\nfeatures: { cad: { exclude: [{ user: eve }] } }\n';
@@ -76,4 +77,24 @@ it('keeps the stored parts when it rejects one that is out of order', () => {
   fixture.run(commands[0]!);
   expect(fixture.reply(commands[2]!)).toMatchObject({ code: 'BAD_COMMAND' });
   expect(fixture.reply(commands[1]!)).toEqual({ kind: 'ok' });
+});
+
+it('prepares only the last part, and joins, parses and checks the policy in a step each', async () => {
+  const stepsOf = async (command: Unstamped): Promise<number> => {
+    let steps = 0;
+    const ledger = createLedger({
+      verifyLicense: () => {},
+      async runInSlices(work) {
+        while (work.next().done !== true) steps++;
+      },
+    });
+    ledger.apply(1, encodeCommand(initializeCommand(features)));
+    await ledger.prepare(encodeCommand({ at: startMs, ...command }));
+    return steps;
+  };
+  const part = { kind: 'policyPart', revision: 'short', part: 0, data: rules + JSON.stringify(document) } as const;
+  expect(await stepsOf(part)).toBe(0);
+  expect(await stepsOf({ ...part, textChars: rules.length })).toBe(
+    3 + (await stepsOf({ kind: 'policy', text: rules, document })),
+  );
 });

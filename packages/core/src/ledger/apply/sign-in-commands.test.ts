@@ -136,3 +136,11 @@ describe('the role helpdesk', () => {
     expect([roleBefore('viewer'), roleBefore('operator')]).toEqual([undefined, 'helpdesk']);
   });
 });
+
+it('says whether a sign-out did not find the name or the secret', () => {
+  const fixture = new LedgerFixture(features);
+  expect([{ name: 'ann' }, { key: 'key' }].map((who) => fixture.reply({ kind: 'signOut', ...who }))).toMatchObject([
+    { code: 'NOT_SIGNED_IN', message: expect.stringMatching(/^ann is not signed in/) },
+    { code: 'NOT_SIGNED_IN', message: expect.stringMatching(/^This secret /) },
+  ]);
+});

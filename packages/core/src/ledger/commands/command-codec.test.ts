@@ -1,6 +1,7 @@
 import { generatedInput } from '@lic/testkit';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { ledgerLimits } from '../contract/limits.ts';
 import { initializeCommand, LedgerFixture } from '../testing/ledger-fixture.ts';
 import { decodeCommand, encodeCommand } from './command-codec.ts';
 
@@ -162,5 +163,21 @@ describe('garbage in the log', () => {
       generatedInput(process.env, 100),
     );
     expect(on.ledger.hash()).toMatch(/^[0-9a-f]{32}$/);
+  });
+});
+
+describe('the bounds of a field', () => {
+  const part = { kind: 'policyPart', revision: 'first', data: '' };
+  const checkout = fixture().client('ann').checkoutCommand('compare');
+
+  it.each<[string, object, unknown[], unknown[]]>([
+    ['part', part, [0, ledgerLimits.policyPartsMax - 1], [-1, 0.5, ledgerLimits.policyPartsMax]],
+    ['step', { kind: 'clock', ranMs: 0 }, ['start', 'agreed', 'accepted'], ['guessed']],
+    ['label', checkout, ['x'.repeat(ledgerLimits.labelCharsMax)], ['', 7, 'x'.repeat(ledgerLimits.labelCharsMax + 1)]],
+  ])('hold for "%s"', (field, command, valid, invalid) => {
+    const decoding = (value: unknown) => () =>
+      decodeCommand(bytesOf(JSON.stringify({ ...command, at: 0, [field]: value })));
+    for (const value of valid) expect(decoding(value)).not.toThrow();
+    for (const value of invalid) expect(decoding(value)).toThrow(`"${field}"`);
   });
 });

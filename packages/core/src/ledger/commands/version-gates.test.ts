@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { PolicyDocument, PolicyRule } from '../../policy/document.ts';
 import { LedgerFixture, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
 
 const policy = (keys: Partial<PolicyDocument>): Unstamped => ({
   kind: 'policy',
@@ -64,4 +65,26 @@ it.each<[number, Partial<PolicyDocument>, string]>([
   ],
 ])('names only the first obstacle of a policy at version %d: %j', (version, keys, message) => {
   expect(applyAt(version, policy(keys)).reply).toEqual({ kind: 'rejected', code: 'LEDGER_VERSION', message });
+});
+
+it('accepts `ignoreCase` from version 6 on', () => {
+  const replies = [5, 6].map((version) => applyAt(version, policy({ ignoreCase: true })).reply);
+  expect(replies).toMatchObject([{ code: 'LEDGER_VERSION' }, { kind: 'ok' }]);
+});
+
+it.each<[string, Unstamped]>([
+  [
+    'prices without a date',
+    policy({ prices: { currency: 'EUR', features: [{ line: 1, feature: 'cad', amount: 1, per: 'year' }] } }),
+  ],
+  ['the members of a group', { kind: 'members', group: 'Design', set: [{ user: 'ann' }], remove: [] }],
+  ['a field that only another command is gated by', { kind: 'tick', ...{ isUnread: true } }],
+])('accepts %s at version 15', (_, command) => {
+  expect(applyAt(15, command).reply).toEqual({ kind: 'ok' });
+});
+
+it('forms a triad with a long license from version 5 on', () => {
+  lowerLimits({ smallLicenseCharsMax: 100 });
+  const formedAt = (ledgerVersion: number) => new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
+  expect([2, 5].map((version) => formedAt(version).ledger.summary().isOpen)).toEqual([false, true]);
 });

@@ -2,8 +2,16 @@ import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readSnapshot } from '../snapshot/snapshot-reader.ts';
-import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
+import {
+  anyHash,
+  LedgerFixture,
+  licenseText,
+  sessionId,
+  startMs,
+  type TestFeature,
+} from '../testing/ledger-fixture.ts';
 import { lowerLimits } from '../testing/lower-limits.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
 
 type Per = 'day' | 'month';
 
@@ -259,5 +267,93 @@ describe('the meters of past periods', () => {
     expect((await kept(fixture))[0]).toBe(3);
     fixture.pass(1);
     expect(await kept(fixture)).toEqual([0, startMs + dayMs]);
+  });
+});
+
+it('leaves no trace of a meter that ledger version 15 has dropped, so servers agree after the raise', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 3, metered: 'day' }], { ledgerVersion: 15 });
+  fixture.client('ann').consume('cad');
+  fixture.pass(dayMs);
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+  await expectRestoredServersAgree(fixture);
+});
+
+describe('the excess of a day to which a reset has moved units', () => {
+  const cad: TestFeature = { name: 'cad', count: 3, metered: 'day' };
+  const used = (fixture: LedgerFixture) => fixture.pool('cad')?.inUse;
+  const instant = (days: number) => new Date(startMs + days * dayMs).toISOString();
+
+  /** Servers on their first day, on which `own` units were used before a wrong step and `moved` after it. */
+  function afterReset(own: number, moved: number): LedgerFixture {
+    const fixture = new LedgerFixture([cad]);
+    if (own > 0) fixture.client('ann').consume('cad', { count: own });
+    fixture.step(10 * dayMs, 'accepted');
+    if (moved > 0) fixture.client('bob').consume('cad', { count: moved });
+    fixture.reset(10 * dayMs);
+    return fixture;
+  }
+
+  it('is carried alike by restored servers', async () => {
+    const fixture = afterReset(3, 2);
+    fixture.pass(dayMs);
+    expect(used(fixture)).toBe(2);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('counts once if another reset returns to that day', () => {
+    const fixture = afterReset(3, 2);
+    fixture.step(dayMs, 'agreed');
+    fixture.reset(dayMs);
+    expect(used(fixture)).toBe(5);
+  });
+
+  it('is settled when the day first ends, although it ends again under a smaller license', () => {
+    const fixture = afterReset(0, 2);
+    fixture.step(dayMs, 'agreed');
+    fixture.reset(dayMs);
+    fixture.install([{ ...cad, count: 1 }]);
+    fixture.pass(dayMs);
+    expect(used(fixture)).toBe(0);
+  });
+
+  it("never includes the day's own units, although the license has shrunk", () => {
+    const fixture = afterReset(3, 0);
+    fixture.install([{ ...cad, count: 1 }]);
+    fixture.pass(dayMs);
+    expect(used(fixture)).toBe(0);
+  });
+
+  it('leaves no deadline if there is none', () => {
+    const fixture = afterReset(0, 3);
+    fixture.pass(dayMs);
+    expect(fixture.ledger.nextDeadlineMs()).toBeNull();
+  });
+
+  it('goes to the next day, not past a later step, if servers ran until midnight', () => {
+    const fixture = afterReset(3, 2);
+    fixture.step(5 * dayMs, 'agreed', dayMs);
+    expect(used(fixture)).toBe(0);
+    fixture.reset(4 * dayMs);
+    expect(used(fixture)).toBe(2);
+  });
+
+  it('is all of them if the feature is not licensed when the day ends', () => {
+    const fixture = afterReset(1, 2);
+    fixture.install([{ name: 'other', count: 1 }]);
+    fixture.pass(dayMs);
+    fixture.install([cad]);
+    expect(used(fixture)).toBe(2);
+  });
+
+  it.each([
+    ['expired when the day began', { expiresAt: instant(0) }],
+    ['begins when the day ends', { startsAt: instant(1) }],
+  ])('is not lowered by an add-on that %s', (_, dates) => {
+    const fixture = afterReset(3, 2);
+    const addOn = licenseText([{ ...cad, ...dates }], { id: 'add-on' });
+    const reload = { license: licenseText([cad]), others: [addOn], licenseHash: anyHash };
+    expect(fixture.reply({ kind: 'install', ...reload })).toEqual({ kind: 'ok' });
+    fixture.pass(dayMs);
+    expect(used(fixture)).toBe(2);
   });
 });

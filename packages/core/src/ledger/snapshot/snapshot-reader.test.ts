@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { allSteps } from '../../steps/all-steps.ts';
 import { ledgerVersions } from '../contract/ledger-versions.ts';
+import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { readSnapshot } from './snapshot-reader.ts';
 
@@ -31,4 +32,23 @@ it('refuses a snapshot of a ledger version that it does not know', async () => {
     code: 'LEDGER_VERSION',
     details: { version: ledgerVersions.current },
   });
+});
+
+it('compares the names of users as the server did that wrote the snapshot', async () => {
+  const restored = createLedger({ verifyLicense: () => undefined });
+  await restored.restore(ledger.snapshot());
+  expect(restored.userKey?.('Ann')).toBe('ann');
+});
+
+it('reads the parts of an incomplete policy only before the records', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+  fixture.run({ kind: 'policyPart', revision: 'first', part: 0, data: 'policy: 1' });
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of fixture.ledger.snapshot()) chunks.push(chunk);
+  async function* inOrder(...order: number[]): AsyncGenerator<Uint8Array> {
+    for (const at of order) yield chunks[at]!;
+  }
+  const [head, part, pools, end] = [0, 1, 2, 3];
+  expect((await readSnapshot(inOrder(head, part, pools, end))).hash()).toBe(fixture.ledger.hash());
+  await expect(readSnapshot(inOrder(head, pools, part, end))).rejects.toMatchObject({ code: 'SNAPSHOT_INVALID' });
 });

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { UserGroups } from '../../policy/user-groups.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 
@@ -25,4 +25,25 @@ it('asks only the groups that have the user or are unread, and finds the same as
   directory.delete('d30');
   expect(askedForAnn()).toEqual(['d0', 'd9', 'd30']);
   expect(directory.groupsWith('ann')).toEqual([]);
+});
+
+it('lists each group of a member once, until the member leaves it', () => {
+  const directory = new DirectoryGroups();
+  for (const group of ['design', 'design', 'sales']) directory.setMember(group, 'ann', { user: 'ann' });
+  expect(directory.groupsWith('ann')).toEqual(['design', 'sales']);
+  directory.setMember('design', 'ann', undefined);
+  expect(directory.groupsWith('ann')).toEqual(['sales']);
+});
+
+it('asks a group again once it is deleted, since its members are then unknown', () => {
+  const directory = new DirectoryGroups();
+  const document = { groups: {}, hostGroups: {}, rules: [], directoryGroups: { design: 'Design' } };
+  const lookup = vi.fn(directory.lookup);
+  const groups = new UserGroups(document, lookup, undefined, undefined, directory);
+  directory.setRead('Design', true);
+  groups.explain('ann');
+  expect(lookup).not.toHaveBeenCalled();
+  directory.delete('Design');
+  groups.explain('ann');
+  expect(lookup).toHaveBeenCalledWith('Design');
 });

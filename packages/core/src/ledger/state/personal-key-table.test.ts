@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { parsePolicy } from '../../policy/parse-policy.ts';
 import { manyKeysVersion } from '../contract/ledger-versions.ts';
 import { readSnapshot } from '../snapshot/snapshot-reader.ts';
@@ -88,4 +88,35 @@ it('forgets the oldest former key beyond the limit of the ledger version', () =>
     return [...table.former.keys()];
   };
   expect([keptUnder(manyKeysVersion - 1), keptUnder(manyKeysVersion)]).toEqual([['c'], ['b', 'c']]);
+});
+
+describe('two spellings that ledger version 15 treats as one name', () => {
+  function twoSpellings() {
+    const held = site(15);
+    for (const name of ['Ann', 'ann']) held.add(name);
+    held.ignoreCase();
+    return held;
+  }
+
+  it('have their own key replaced', () => {
+    const { fixture } = twoSpellings();
+    fixture.run({ kind: 'userAdd', users: [{ name: 'ann', key: 'new' }], replace: true });
+    expect(fixture.ledger.formerPersonalKeys()).toMatchObject([{ name: 'ann' }]);
+  });
+
+  it('are removed together by either one', () => {
+    const { remove, names } = twoSpellings();
+    remove('ann');
+    expect(names()).toEqual([]);
+  });
+});
+
+it('forgets a spelling whose key was replaced and then removed, once both keys are forgotten', () => {
+  lowerLimits({ formerPersonalKeysMax: 2 });
+  const { fixture, add, remove, ignoreCase, names } = site();
+  for (const name of ['Ann', 'ann', 'bob', 'cem']) add(name);
+  ignoreCase();
+  fixture.run({ kind: 'userAdd', users: [{ name: 'Ann', key: 'new' }], replace: true });
+  for (const name of ['Ann', 'bob', 'cem', 'Ann']) remove(name);
+  expect(names()).toEqual([]);
 });

@@ -338,3 +338,7 @@ it('tells long texts apart that differ in one character, wherever it is', () => 
   });
   expect(new Set(digests).size).toBe(texts.length);
 });
+
+it('pauses after each 65 536 characters of a long text', () => {
+  expect([...new RecordHash().textInSteps('x'.repeat(2 * 65_536))]).toHaveLength(2);
+});

@@ -39,3 +39,17 @@ it.each([
   expect(restored).toMatchObject({ ranMs: 40, metersFromMs: 900, floorMs: 1030, ...fields });
   expect([restored.all, restored.provisional]).toEqual([steps.all, [steps.all[1]]]);
 });
+
+it.each([
+  [0, [40, 0, 900, 0]],
+  [1, [40, 1, 70, 900, 0]],
+])('stores how far resets have moved a recovery only after the first one: %i', (resets, stored) => {
+  const numbers: number[] = [];
+  const uint = (value: number): number => {
+    numbers.push(value);
+    return value;
+  };
+  const steps = Object.assign(new TimeSteps(), { ranMs: 40, resets, recoveryShiftMs: 70, metersFromMs: 900 });
+  steps.stream({ uint, text: String, name: String });
+  expect(numbers).toEqual(stored);
+});

@@ -3,7 +3,16 @@ import { parseLicense } from '../../license/parse-license.ts';
 import { frozenWaitVersion } from '../contract/ledger-versions.ts';
 import { createLedger } from '../create-ledger.ts';
 import { describeOpeningTimes } from '../queries/opening-text.ts';
-import { anyHash, defaultHoldMs, LedgerFixture, licenseText, type TestFeature } from '../testing/ledger-fixture.ts';
+import {
+  anyHash,
+  defaultHoldMs,
+  LedgerFixture,
+  licenseText,
+  serverKeys,
+  type TestFeature,
+  testSettings,
+} from '../testing/ledger-fixture.ts';
+import { lowerLimits } from '../testing/lower-limits.ts';
 
 const hourHoldMs = 3_637_000;
 const borrow = { longestSeconds: 86_400, countMax: 2 };
@@ -250,5 +259,47 @@ describe('the opening times', () => {
     expect(lines).toHaveLength(9);
     expect(lines[0]).toMatch(/^in 12 s: f0, .* and 5 more$/);
     expect(lines[8]).toBe('in 24 h 15 min at the latest: all other features');
+  });
+});
+
+describe('the length of a wait', () => {
+  const halfHourly = { ...testSettings, leaseMs: 1_800_000 };
+
+  it('covers a lease extension once if the rival has the same one', () => {
+    const fixture = new LedgerFixture([quick]);
+    const rival = { instance: 'other', servers: [...serverKeys], leaseExtensionMs: 10_000, waitMsMin: 0 };
+    fixture.run({ kind: 'extendLeases', byMs: 10_000 });
+    fixture.run({ kind: 'yield', on: true, rival });
+    fixture.run({ kind: 'recover', endsYielding: true });
+    expect(fixture.ledger.closedForMs('quick', 0)).toBe(defaultHoldMs + 10_100);
+  });
+
+  it('is what was left of an earlier wait for longer leases', () => {
+    const fixture = recovered([slow], 600_000);
+    fixture.install([quick]);
+    fixture.run({ kind: 'recover' });
+    expect(fixture.ledger.openingTimes(0).othersInMs).toBe(hourHoldMs - 600_000);
+  });
+
+  it('covers the lease extension and its drift when it is prolonged', () => {
+    const fixture = new LedgerFixture([quick, { ...slow, leaseSeconds: 600 }]);
+    fixture.run({ kind: 'extendLeases', byMs: 100_000 });
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'prolongWait', settings: { ...halfHourly, drift: 0.5 } });
+    expect(fixture.ledger.openingTimes(0)).toEqual({
+      earlier: [{ inMs: 1.5 * 700_000 + 1000, features: ['slow'] }],
+      othersInMs: 1.5 * 1_900_000 + 1000,
+    });
+  });
+
+  it('is the longest for a dropped feature when it is prolonged, although checkouts still wait for that feature', () => {
+    const fixture = new LedgerFixture([quick, { name: 'dropped', count: 1 }]);
+    for (const name of ['ann', 'bob']) fixture.client(name).checkout('dropped', { waitMs: 1000 });
+    lowerLimits({ endsPerCommandMax: 0 });
+    fixture.install([quick]);
+    fixture.run({ kind: 'recover' });
+    fixture.run({ kind: 'prolongWait', settings: halfHourly });
+    expect(fixture.ledger.summary().queued).toBe(1);
+    expect(fixture.ledger.openingTimes(0).earlier).toEqual([]);
   });
 });

@@ -196,3 +196,71 @@ it.each(['lingers', 'is borrowed'])('tells a denied client the corrected end of 
   expect(earliestAfter(0)).toBeGreaterThan(startMs);
   expect(earliestAfter(stepMs)).toBe(earliestAfter(0));
 });
+
+it('ends a short borrow of the wrong time before a longer one that was made earlier', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 2, borrow }]);
+  fixture.client('long').borrow('cad', { untilMs: fixture.atMs + 9 * hourMs });
+  fixture.step(stepMs, 'start');
+  fixture.client('short').borrow('cad');
+  fixture.reset(stepMs, { isUndo: true });
+  fixture.pass(2 * hourMs);
+  expect([...fixture.ledger.grants()]).toMatchObject([{ user: 'user-long' }]);
+});
+
+it('corrects the deferred lingering of a feature that is no longer licensed as a restored server does', async () => {
+  const fixture = new LedgerFixture(features.slice(0, 2));
+  fixture.step(stepMs, 'accepted');
+  const ann = fixture.client('ann');
+  ann.checkin(ann.take('cad'));
+  ann.borrow('cad');
+  fixture.install(features.slice(1, 2));
+  fixture.reset(stepMs);
+  await expectRestoredServersAgree(fixture);
+});
+
+it('allows changes of named seats again in the month after those of a wrong year', () => {
+  const fixture = new LedgerFixture(features.slice(-1));
+  const reassign = (free: string, user: string) => fixture.reply({ kind: 'name', feature: 'own', free, user }).kind;
+  fixture.run({ kind: 'name', feature: 'own', user: 'ann' });
+  fixture.step(stepMs, 'accepted');
+  expect([reassign('ann', 'bob'), reassign('bob', 'cem')]).toEqual(['ok', 'ok']);
+  fixture.reset(stepMs);
+  expect(reassign('cem', 'dee')).toBe('rejected');
+  fixture.pass(31 * dayMs);
+  expect(reassign('cem', 'dee')).toBe('ok');
+});
+
+describe('the expiry of a role after a reset', () => {
+  const issuedMs = Date.UTC(2026, 0, 1);
+  const right = { key: 'key', role: 'viewer' } as const;
+
+  it('goes back with the step, although it has passed either way', () => {
+    const fixture = new LedgerFixture(features);
+    fixture.step(dayMs, 'accepted');
+    fixture.run({ kind: 'admin', name: 'ann', right: { ...right, untilMs: fixture.atMs + hourMs } });
+    fixture.pass(2 * dayMs);
+    fixture.reset(dayMs);
+    expect(fixture.ledger.administrators()).toMatchObject([{ untilMs: startMs + hourMs }]);
+  });
+
+  it.each([
+    ['stays if it has passed at the real time', dayMs, startMs, startMs],
+    ['goes back if it can have been set in the wrong time', stepMs, issuedMs + stepMs, issuedMs],
+  ])('%s, if it was set under ledger version 15', (_, byMs, untilMs, correctedMs) => {
+    const fixture = new LedgerFixture(features, { ledgerVersion: 15 });
+    fixture.run({ kind: 'admin', name: 'ann', right: { ...right, untilMs } });
+    fixture.pass(byMs);
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+    fixture.reset(byMs);
+    expect(fixture.ledger.administrators()).toMatchObject([{ untilMs: correctedMs }]);
+  });
+
+  it('does not return once the role is permanent', () => {
+    const fixture = new LedgerFixture(features);
+    fixture.step(dayMs, 'accepted');
+    fixture.run({ kind: 'admin', name: 'ann', right: { ...right, untilMs: fixture.atMs + hourMs } });
+    fixture.run({ kind: 'admin', name: 'ann', right });
+    fixture.reset(dayMs);
+    expect(fixture.ledger.administratorBy('key')).toEqual({ name: 'ann', ...right });
+  });
+});

@@ -1,6 +1,9 @@
+import { dayMs, hourMs } from '@lic/runtime/internal/durations';
 import { describe, expect, it } from 'vitest';
 import { ledgerLimits } from '../contract/limits.ts';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { LedgerFixture, startMs } from '../testing/ledger-fixture.ts';
+import { expectRestoredServersAgree } from '../testing/restored-servers.ts';
 
 const instant = (ms: number) => new Date(startMs + ms).toISOString();
 
@@ -92,4 +95,28 @@ describe('the beginning of a feature', () => {
     fixture.client('a').take('next');
     expect(fixture.ledger.nextDeadlineMs()).toBeNull();
   });
+});
+
+it('counts no running time under ledger version 15, so restored servers agree after the raise', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion: 15 });
+  fixture.pass(hourMs);
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+  await expectRestoredServersAgree(fixture);
+});
+
+it('forgets consumptions and lapsed borrows as time passes, and leaves no deadline of a past period', async () => {
+  const fixture = new LedgerFixture([
+    { name: 'cad', count: 1, borrow: { longestSeconds: 3600, countMax: 1 } },
+    { name: 'render', count: 1, metered: 'day' },
+  ]);
+  const remembered = async () => {
+    const { consumptions, lapsedBorrows } = await readSnapshot(fixture.ledger.snapshot());
+    return [consumptions.size, lapsedBorrows.size, fixture.ledger.nextDeadlineMs()];
+  };
+  fixture.client('ann').borrow('cad');
+  fixture.step(2 * hourMs, 'agreed');
+  fixture.client('bob').consume('render');
+  expect(await remembered()).toEqual([1, 1, startMs + dayMs]);
+  fixture.pass(dayMs);
+  expect(await remembered()).toEqual([0, 0, null]);
 });

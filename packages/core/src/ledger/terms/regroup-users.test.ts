@@ -340,3 +340,107 @@ it('keeps the oldest uses of a named user together if not all of them fit on one
   for (const user of ['Ann', 'ann', 'ANN']) client(user).take('cad');
   expect(raise().events.filter(({ kind }) => kind === 'movedIn')).toMatchObject([{ grant: { user: 'ann' } }]);
 });
+
+describe('a change of how names are compared', () => {
+  const byUser: TestFeature = { name: 'cad', count: 1, sharedBy: ['user'] };
+
+  it('gives a separated seat to its oldest sharer, also if that is a borrow', () => {
+    const { client, policy, outcome } = site([{ ...byUser, sharedBy: ['user', 'host'], borrow }]);
+    client('Ann').borrow('cad');
+    client('ANN').take('cad');
+    policy('ignoreCase: false');
+    expect([outcome('ANN'), outcome('Ann')]).toEqual(['NO_SEATS', 'granted']);
+  });
+
+  it('ignores the former owner of a seat that floats now', () => {
+    const { client, policy, outcome, fixture } = site([cad]);
+    fixture.run({ kind: 'name', feature: 'cad', user: 'Ann' });
+    fixture.install([byUser]);
+    client('ann').take('cad');
+    policy('ignoreCase: false');
+    expect([outcome('Ann'), outcome('ann')]).toEqual(['NO_SEATS', 'granted']);
+  });
+
+  it('takes no seat from its user when it joins other spellings', () => {
+    const { client, policy, outcome } = site([byUser]);
+    const ann = client('Ann');
+    ann.take('cad');
+    client('ANN').take('cad');
+    policy('ignoreCase: false');
+    ann.goodbye();
+    policy('ignoreCase: false\ndomains: [CORP]');
+    expect([outcome('ANN'), outcome('CORP\\Ann')]).toEqual(['NO_SEATS', 'granted']);
+  });
+
+  it('leaves a grant from before the license shared seats as it is', () => {
+    const { client, raise, outcome, fixture } = site([{ name: 'cad', count: 2 }], held);
+    client('bob').take('cad');
+    fixture.install([{ ...byUser, count: 2 }]);
+    client('Ann').take('cad');
+    raise();
+    expect([outcome('bob'), outcome('ann')]).toEqual(['NO_SEATS', 'granted']);
+  });
+
+  it('joins no shares from before the license named users', () => {
+    const { client, raise, fixture } = site([{ ...byUser, count: 2, sharedBy: ['user', 'host'] }], held);
+    for (const user of ['Ann', 'ann']) client(user).take('cad');
+    fixture.install([cad]);
+    raise();
+    expect(fixture.pool('cad')).toMatchObject({ inUse: 2 });
+  });
+
+  it.each([
+    ['domains: [CORP]', 1],
+    ['ignoreCase: false', 2],
+  ])('joins the uses that now fit on one seat only if it joins spellings: %s', (text, inUse) => {
+    const { client, raise, policy, fixture } = site([{ ...cad, sharersMax: 1 }], held);
+    for (const user of ['Ann', 'ann']) client(user).take('cad');
+    raise();
+    fixture.install([{ ...cad, sharersMax: 2 }]);
+    policy(text);
+    expect(fixture.pool('cad')).toMatchObject({ inUse });
+  });
+
+  it('counts a lingering seat once, as restored servers do', async () => {
+    const { client, raise, fixture } = site([{ name: 'cad', count: 2, lingerSeconds: 60 }], held);
+    const ann = client('Ann');
+    ann.checkin(ann.take('cad'));
+    raise();
+    expect(fixture.pool('cad')).toMatchObject({ inUse: 1 });
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('counts a joined use for its limits until it ends', () => {
+    const { client, raise, policy, outcome } = site([cad], held);
+    const clients = [client('Ann'), client('ann')];
+    for (const one of clients) one.take('cad');
+    policy('features: { cad: { max: [{ host: desk, count: 1 }] } }');
+    raise();
+    const outcomes = clients.map((one) => {
+      one.goodbye();
+      return outcome('bob');
+    });
+    expect(outcomes).toEqual(['MAX_REACHED', 'granted']);
+  });
+});
+
+describe('the older share of a named user, whose first use has ended,', () => {
+  function raised(sharersMax: number) {
+    const { client, raise, outcome, fixture } = site([{ ...cad, count: 3, sharersMax }], held);
+    const clients = ['Ann', 'ann', 'ann', 'Ann'].map((user) => client(user));
+    for (const one of clients) one.take('cad');
+    clients[0]!.goodbye();
+    fixture.run({ kind: 'name', feature: 'cad', user: 'cem' });
+    return { events: raise().events, outcome };
+  }
+
+  it('takes in the uses of the newer one', () => {
+    const moved = raised(3).events.filter(({ kind }) => kind === 'movedIn');
+    expect(moved).toMatchObject([{ grant: { user: 'ann' } }, { grant: { user: 'ann' } }]);
+  });
+
+  it("keeps the seat if the newer one does not fit, which the spare seat's next owner then waits for", () => {
+    const { outcome } = raised(2);
+    expect(['bob', 'cem'].map((user) => outcome(user))).toEqual([expect.not.stringMatching('granted'), 'granted']);
+  });
+});

@@ -135,3 +135,22 @@ describe('a reset', () => {
     expect(fixture.pass(2 * dayMs).events).toEqual([]);
   });
 });
+
+it('treats a leap that no clock command announced as final', () => {
+  const fixture = justIssued();
+  fixture.pass(followedStepMsMax + 1);
+  expect(fixture.ledger.summary().timeSteps).toMatchObject({ withoutStepsMs: startMs, provisional: null });
+});
+
+it('forgets the older of two equally short steps', async () => {
+  lowerLimits({ timeStepsMax: 4 });
+  const fixture = justIssued();
+  for (const ms of [2000, 3000, 2000, 4000]) fixture.step(ms, 'agreed');
+  expect(await stepsOf(fixture)).toEqual([3000, 2000, 4000]);
+});
+
+it('reports a drift of the clock without a step', () => {
+  expect(justIssued().step(1000, undefined, 900).events).toStrictEqual([
+    { kind: 'clock', fromMs: startMs, ranMs: 900 },
+  ]);
+});
