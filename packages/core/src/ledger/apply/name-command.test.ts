@@ -14,12 +14,13 @@ it('serves a user who waits for a floating seat as soon as a named seat is assig
   expect(fixture.ledger.grantsOf(bob.session)).toMatchObject([{ version: '2.0', state: 'active' }]);
 });
 
-it('denies the waiting checkout of a user whose seat is freed', () => {
+it('denies the waiting checkout of a user when their seat is freed, but not when it is assigned to them again', () => {
   const fixture = new LedgerFixture([{ ...named, sharersMax: 1 }]);
   const ann = newClient(fixture, 'ann');
   ann.take('cad');
   expect(ann.checkout('cad', { waitMs: 1000 }).kind).toBe('queued');
-  fixture.pass(1);
+  fixture.run({ kind: 'name', feature: 'cad', user: 'ann' });
+  expect(ann.checkout('cad', {}, 2).kind).toBe('queued');
   fixture.run({ kind: 'name', feature: 'cad', free: 'ann' });
   expect(ann.checkout('cad', {}, 2)).toMatchObject({ kind: 'denied' });
 });

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import type { PolicyDocument, PolicyRule } from '../../policy/document.ts';
-import { LedgerFixture, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
+import { createLedger } from '../create-ledger.ts';
+import { initializeCommand, LedgerFixture, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
 import { lowerLimits } from '../testing/lower-limits.ts';
+import { encodeCommand } from './command-codec.ts';
 
 const policy = (keys: Partial<PolicyDocument>): Unstamped => ({
   kind: 'policy',
@@ -83,8 +85,11 @@ it.each<[string, Unstamped]>([
   expect(applyAt(15, command).reply).toEqual({ kind: 'ok' });
 });
 
-it('forms a triad with a long license from version 5 on', () => {
+it('reads a first command with a long license from version 5 on', () => {
   lowerLimits({ smallLicenseCharsMax: 100 });
-  const formedAt = (ledgerVersion: number) => new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
-  expect([2, 5].map((version) => formedAt(version).ledger.summary().isOpen)).toEqual([false, true]);
+  const replies = [2, 5].map((ledgerVersion) => {
+    const open = encodeCommand(initializeCommand([{ name: 'cad', count: 1 }], { ledgerVersion }));
+    return createLedger({ verifyLicense: () => undefined }).apply(1, open).reply;
+  });
+  expect(replies).toMatchObject([{ code: 'BAD_COMMAND' }, { kind: 'ok' }]);
 });

@@ -2,11 +2,13 @@ import { expect, it } from 'vitest';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { applyRules, newClient } from '../testing/policy-fixture.ts';
 
-it.each(['project', 'label'])('shows the %s of a grant only if it has one', (field) => {
+it('shows the project and the label of a grant only if it has them', () => {
   const fixture = new LedgerFixture([{ name: 'cad', count: 2 }]);
   const ann = fixture.client('ann');
-  expect(fixture.ledger.grant(ann.take('cad', { [field]: 'bridge' }))).toHaveProperty(field, 'bridge');
-  expect(fixture.ledger.grant(ann.take('cad'))).not.toHaveProperty(field);
+  const details = { project: 'bridge', label: 'job-1' };
+  expect(fixture.ledger.grant(ann.take('cad', details))).toMatchObject(details);
+  const plain = fixture.ledger.grant(ann.take('cad'));
+  for (const field of Object.keys(details)) expect(plain).not.toHaveProperty(field);
 });
 
 it('numbers the checkouts that wait for a limit after those in the queue', () => {

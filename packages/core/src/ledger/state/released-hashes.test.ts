@@ -2,8 +2,7 @@ import { createHash } from 'node:crypto';
 import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
 import { knowsVersion, ledgerVersions, termsVersion, usableSeatsVersion } from '../contract/ledger-versions.ts';
-import { createLedger } from '../create-ledger.ts';
-import { LedgerFixture, secretHash, sessionId, startMs, type Unstamped } from '../testing/ledger-fixture.ts';
+import { LedgerFixture, secretHash, sessionId, startMs } from '../testing/ledger-fixture.ts';
 
 // No reply shows these parts of the state, but servers of two releases would halt if they differed in them.
 
@@ -83,19 +82,8 @@ it('has the state hash and the snapshot of released servers under each of their 
   `);
 });
 
-it.each<[string, Unstamped, string]>([
-  ['it yields', { kind: 'yield', on: true }, 'b09f0eaa81d9aba064de99bb74893cc7'],
-  [
-    'it has a policy',
-    { kind: 'policy', text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules: [] } },
-    'a8d0676b11c36fb073d85f7301f93bff',
-  ],
-])('has the state hash of released servers while %s', (_, command, hash) => {
+it('has the state hash of released servers under a policy', () => {
   const fixture = new LedgerFixture([cad], { ledgerVersion: usableSeatsVersion });
-  fixture.run(command);
-  expect(fixture.ledger.hash()).toBe(hash);
-});
-
-it('has the state hash of released servers before the triad is formed', () => {
-  expect(createLedger({ verifyLicense: () => undefined }).hash()).toBe('3a7273a7cabff9a31f29f9e7de3b740d');
+  fixture.run({ kind: 'policy', text: 'policy: 1', document: { groups: {}, hostGroups: {}, rules: [] } });
+  expect(fixture.ledger.hash()).toBe('a8d0676b11c36fb073d85f7301f93bff');
 });

@@ -300,6 +300,7 @@ describe('the length of a wait', () => {
     fixture.run({ kind: 'recover' });
     fixture.run({ kind: 'prolongWait', settings: halfHourly });
     expect(fixture.ledger.summary().queued).toBe(1);
+    fixture.install([quick, { name: 'dropped', count: 1 }]);
     expect(fixture.ledger.openingTimes(0).earlier).toEqual([]);
   });
 });
