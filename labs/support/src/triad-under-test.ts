@@ -32,7 +32,7 @@ type ServerId = number | string;
 /** Where and how the processes of servers run. */
 export interface Placement {
   /** The names of the servers, in the order of rank. Default: {@link serverNames}. */
-  readonly names?: readonly [string, string, string];
+  readonly names?: readonly string[];
   /** A network lab with a host for each server, named like the server. Default: loopback, which needs no root. */
   readonly lab?: NetworkLab;
   /** The data directory of a server. Default: beside its configuration. */

@@ -114,7 +114,7 @@ export class HostedSite implements AsyncDisposable {
 }
 
 /** Writes `cert.pem` and `key.pem` for all labels, from a test CA. Returns the hash of the certificate's key. */
-async function writeCertificate(directory: string): Promise<string> {
+export async function writeCertificate(directory: string): Promise<string> {
   const request = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90';
   await sh(
     `${request} -keyout ca.key -out ca.pem -subj /CN=test-ca
