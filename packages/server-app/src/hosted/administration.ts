@@ -11,6 +11,7 @@ export function hostedAdminHooks(host: ServerHost): AdminHooks {
     beforeUnknownKey: host.beforeUnknownKey?.bind(host),
     keepAdministrators: host.keepAdministrators?.bind(host),
     otherAccess: [],
+    upgradeAdvice: 'For hosted seats, try again once the vendor has upgraded all hosting processes.',
     callerDetails() {
       const renewUrl = host.renewUrl?.();
       return { hosted: renewUrl === undefined ? {} : { renewUrl } };

@@ -14,6 +14,8 @@ export interface AdminHooks {
   readonly keepAdministrators?: (() => Promise<void>) | undefined;
   /** Sentences about who has access besides the named administrators. */
   readonly otherAccess: readonly string[];
+  /** What to do about a refusal that needs a newer ledger version. Default: advice on the hold. */
+  readonly upgradeAdvice?: string;
   /** Further fields of the answer to `me`. */
   callerDetails(): Partial<Caller>;
   /** The error for a statement whose usage record no leader has confirmed. */

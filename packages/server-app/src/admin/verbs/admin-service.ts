@@ -4,7 +4,7 @@ import type { ControlRequest } from '@lic/protocol';
 import { controlRequestSchema, policyTimeMs } from '@lic/protocol/internal';
 import { SerialQueue } from '@lic/runtime/internal/async';
 import * as z from 'zod';
-import { withHoldAdvice } from '../../cluster/members/upgrade-hold.ts';
+import { holdAdvice, withUpgradeAdvice } from '../../cluster/members/upgrade-hold.ts';
 import { withRecord } from '../audit/actions.ts';
 import { type LocalAction, localActionSchema } from '../audit/local-actions.ts';
 import { PolicyReviewer } from '../policy/policy-reviewer.ts';
@@ -120,7 +120,8 @@ export class AdminService {
     try {
       return await withRecord(this.#context, { request, by }, () => carryOut(this.#context, request, by));
     } catch (error) {
-      throw withHoldAdvice(error, this.#context.options, this.#context.roster.servers.length);
+      const { adminHooks, options, roster } = this.#context;
+      throw withUpgradeAdvice(error, adminHooks.upgradeAdvice ?? holdAdvice(options, roster.servers.length));
     }
   }
 }

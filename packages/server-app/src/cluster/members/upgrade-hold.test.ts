@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { withHoldAdvice } from './upgrade-hold.ts';
+import { holdAdvice, withUpgradeAdvice } from './upgrade-hold.ts';
 
 const refusal = new LicError('LEDGER_VERSION', 'Upgrade all servers first.', { details: { version: 16 } });
 
@@ -11,7 +11,7 @@ it.each([
 ])(
   'advises to finalize with $serverCount servers and holdUpgrade $holdUpgrade',
   ({ serverCount, cause, ...options }) => {
-    expect(withHoldAdvice(refusal, options, serverCount)).toMatchObject({
+    expect(withUpgradeAdvice(refusal, holdAdvice(options, serverCount))).toMatchObject({
       code: 'LEDGER_VERSION',
       message: `${refusal.message} ${cause} you must also finalize it by removing \`holdUpgrade\`.`,
       details: refusal.details,
@@ -20,10 +20,10 @@ it.each([
 );
 
 it('mentions no hold on a single server that has none', () => {
-  expect(withHoldAdvice(refusal, {}, 1)).toBe(refusal);
+  expect(withUpgradeAdvice(refusal, holdAdvice({}, 1))).toBe(refusal);
 });
 
 it('leaves other errors as they are', () => {
   const other = new LicError('POLICY_INVALID', 'The policy is invalid.');
-  expect(withHoldAdvice(other, { holdUpgrade: true }, 1)).toBe(other);
+  expect(withUpgradeAdvice(other, holdAdvice({ holdUpgrade: true }, 1))).toBe(other);
 });

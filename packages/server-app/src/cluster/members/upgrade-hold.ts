@@ -11,8 +11,6 @@ export interface UpgradeHoldParts {
   readonly ledger: Pick<Ledger, 'summary'>;
 }
 
-type AdviceOptions = Pick<ServerOptions, 'holdUpgrade' | 'host'>;
-
 /** The highest ledger version that a server can apply, whether or not it holds the upgrade. */
 export function supportedVersion(options: UpgradeHoldParts['options']): number {
   return (options.ledgerVersions ?? ledgerVersions).max;
@@ -39,16 +37,13 @@ export function versionFacts(
 }
 
 /** Adds to a refusal that needs a newer ledger version what keeps the active one. */
-export function withHoldAdvice(error: unknown, options: AdviceOptions, serverCount: number): unknown {
-  if (!isLicError(error, 'LEDGER_VERSION')) return error;
-  const advice = holdAdvice(options, serverCount);
-  if (advice === undefined) return error;
+export function withUpgradeAdvice(error: unknown, advice: string | undefined): unknown {
+  if (!isLicError(error, 'LEDGER_VERSION') || advice === undefined) return error;
   return new LicError(error.code, `${error.message} ${advice}`, { details: error.details, cause: error });
 }
 
 /** An upgrade is not enough while any server holds it. Only a single server can be sure that none does. */
-function holdAdvice({ holdUpgrade, host }: AdviceOptions, serverCount: number): string | undefined {
-  if (host !== undefined) return 'For hosted seats, try again once the vendor has upgraded all hosting processes.';
+export function holdAdvice({ holdUpgrade }: UpgradeHoldParts['options'], serverCount: number): string | undefined {
   const finalize = 'you must also finalize it by removing `holdUpgrade`.';
   if (holdUpgrade === true) return `The upgrade is on hold, so ${finalize}`;
   return serverCount === 1 ? undefined : `If the upgrade is on hold, ${finalize}`;
