@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { applyCommand } from '../apply/apply-command.ts';
 import { decodeCommand } from '../commands/command-codec.ts';
 import type { AssignableView } from '../contract/views.ts';
@@ -211,6 +211,63 @@ describe('an entry', () => {
     applyRules(site.fixture, []);
     expect(site.next()).toEqual(['bob']);
   });
+
+  it('is chosen once more if its assignment fails, however often the failure is reported', () => {
+    const site = new Site([cad(3)]);
+    for (const name of ['ann', 'bob']) site.wait(name);
+    site.free(1);
+    expect(site.next()).toEqual(['ann']);
+    site.reject('ann');
+    site.reject('ann');
+    site.free(2);
+    expect(site.next()).toEqual(['ann', 'bob']);
+  });
+
+  it.each(['bob', 'ann2'])('of %s is chosen once more if its assignment fails after a new policy', (name) => {
+    const rules: TestRule[] = [{ kind: 'max', feature: 'cad', by: 'user', name: 'ann', count: 1 }];
+    const site = new Site([cad(3)], rules);
+    for (const one of ['ann1', name]) site.wait(one);
+    site.leave('ann1');
+    site.free(3);
+    expect(site.next()).toEqual([name]);
+    applyRules(site.fixture, rules);
+    site.reject(name);
+    expect([site.next(), site.apply(name), site.next()]).toEqual([[name], 1, []]);
+  });
+
+  it('that arrives while the last one before it is being assigned is served next', () => {
+    const site = new Site([cad(2)]);
+    site.wait('ann');
+    site.free(1);
+    expect(site.next()).toEqual(['ann']);
+    site.wait('bob');
+    site.apply('ann');
+    site.free(1);
+    expect(site.next()).toEqual(['bob']);
+  });
+
+  it('that arrives behind an absent one is served after that one has left', () => {
+    const site = new Site([cad(1)]);
+    site.absent.add(site.wait('ann').session);
+    site.free(1);
+    expect(site.next()).toEqual([]);
+    site.wait('bob');
+    site.leave('ann');
+    expect(site.next()).toEqual(['bob']);
+  });
+
+  it('is served once, however often its session returns', () => {
+    const site = new Site([cad(2)]);
+    const { session } = site.wait('ann');
+    site.absent.add(session);
+    site.free(2);
+    expect(site.next()).toEqual([]);
+    site.absent.clear();
+    site.planner.returned(session);
+    expect([site.next(), site.apply('ann')]).toEqual([['ann'], 1]);
+    site.planner.returned(session);
+    expect(site.next()).toEqual([]);
+  });
 });
 
 it('calls a queue abandoned only if it has entries, all are absent, and none is being assigned', () => {
@@ -315,6 +372,21 @@ it.each([
   holders[0]!.goodbye();
   expect(fixture.ledger.assignable(() => true).map(({ pool }) => pool !== undefined)).toEqual([isNamed]);
 });
+
+it.each([
+  [14, 1],
+  [15, 2],
+])(
+  'under ledger version %i assigns %i of the entries that two versions could serve at once',
+  (ledgerVersion, count) => {
+    const fixture = new LedgerFixture([cad(1), { ...cad(1), version: '2.0' }], { ledgerVersion });
+    const holder = fixture.client('holder');
+    for (let held = 0; held < 2; held++) holder.take('cad');
+    for (const name of ['ann', 'bob']) fixture.client(name).checkout('cad', { waitMs });
+    holder.goodbye();
+    expect(fixture.ledger.assignable(() => true)).toHaveLength(count);
+  },
+);
 
 describe('the policy', () => {
   const reserve = (count: number): TestRule => ({ kind: 'reserve', feature: 'cad', by: 'user', name: 'vip', count });
@@ -439,6 +511,46 @@ describe('bookings of several features', () => {
     site.free(2, 'cam');
     expect(site.next()).toEqual(['ann', 'bob']);
   });
+
+  it('wait for a full pool, whose queue has only an absent session before them', () => {
+    const site = new Site([cad(1), { name: 'cam', count: 1 }]);
+    site.absent.add(site.wait('ann', {}, 'cam').session);
+    site.wait('bob', book('b'));
+    site.free(1);
+    expect(site.next()).toEqual([]);
+  });
+
+  it('do not pass an awaited session by way of another queue', () => {
+    const site = new Site([cad(2), { name: 'cam', count: 1 }, { name: 'mesh', count: 1 }]);
+    site.awaited.add(site.wait('ann', { ...book('a'), more: [{ feature: 'mesh', count: 1 }] }).session);
+    site.wait('bob', book('b'));
+    site.free(2);
+    site.free(1, 'cam');
+    expect(site.next()).toEqual([]);
+    site.awaited.clear();
+    expect(site.next()).toEqual(['bob']);
+  });
+
+  it('keep their seats from later entries once they have waited for long', () => {
+    const site = new Site([cad(2), { name: 'cam', count: 1 }]);
+    site.wait('ann', book('a'));
+    site.wait('bob');
+    site.fixture.pass(waitMs / 2);
+    site.free(1);
+    expect(site.next()).toEqual([]);
+    site.free(1);
+    expect(site.next()).toEqual(['bob']);
+  });
+
+  it('keep their seats from new checkouts on the leader too, while they are being assigned', () => {
+    const site = new Site([cad(1), { name: 'cam', count: 1 }]);
+    site.wait('ann', book('a'));
+    site.fixture.pass(waitMs / 2);
+    site.free(1);
+    site.free(1, 'cam');
+    expect(site.next()).toEqual(['ann']);
+    expect(site.fixture.client('bob').checkout('cad')).toMatchObject({ denial: { code: 'NO_SEATS' } });
+  });
 });
 
 describe('the work of a search', () => {
@@ -463,5 +575,26 @@ describe('the work of a search', () => {
 
   it('grows neither with absent or blocked entries, nor with assignments in flight', () => {
     expect(visitsWith(60, 40)).toBe(visitsWith(5, 4));
+  });
+
+  it('is none while no seat is free, while an assignment must be alone, and while the servers yield', () => {
+    const site = new Site([cad(3)]);
+    site.wait('ann', { count: 3, countMin: 1 });
+    site.wait('bob');
+    const presenceOf = vi.fn(() => 'present' as const);
+    const planner = site.fixture.ledger.planAssignments(presenceOf);
+    const search = () => {
+      presenceOf.mockClear();
+      return { chosen: planner.next(usual).length, hasExamined: presenceOf.mock.calls.length > 0 };
+    };
+    const idle = { chosen: 0, hasExamined: false };
+    expect(search()).toEqual(idle);
+    site.fixture.run({ kind: 'yield', on: true });
+    site.free(1);
+    expect(search()).toEqual(idle);
+    site.fixture.run({ kind: 'yield', on: false });
+    expect(search()).toEqual({ chosen: 1, hasExamined: true });
+    site.free(1);
+    expect(search()).toEqual(idle);
   });
 });

@@ -177,6 +177,37 @@ describe('a booking', () => {
     fixture.client('booker').take('cad', { count: 2, ...book });
     expect(seats(fixture)).toBe('2 in use, 0 booked');
   });
+
+  it('loses seats to a smaller license before an older booking does', () => {
+    const { fixture, desktop } = booked();
+    desktop.take('cad', { count: 2, book: true, booking: secretHash('newer') });
+    fixture.install([{ ...cad, count: 3 }]);
+    expect([...fixture.ledger.grants()].map(({ count }) => count)).toEqual([2, 1]);
+  });
+
+  it('of a removed feature keeps its seats while it is ending', () => {
+    const { fixture, id } = booked();
+    fixture.install([mesh]);
+    expect(fixture.ledger.grant(id)).toMatchObject({ state: 'ending', count: 2 });
+  });
+
+  it('is not taken over by its own session, or by a booking of another size', () => {
+    const { fixture, booker } = booked([{ ...cad, count: 9 }]);
+    booker.take('cad', { count: 2, ...book, takeOver: true });
+    expect(seats(fixture)).toBe('4 in use, 4 booked');
+    const restarted = fixture.client('restarted', { user: 'ann', host: 'host-booker' });
+    restarted.take('cad', { count: 3, ...book, takeOver: true });
+    expect(seats(fixture)).toBe('7 in use, 7 booked');
+  });
+
+  it("serves a queued checkout together with its holder's lingering seats", () => {
+    const { fixture, job } = booked([{ ...cad, count: 3, lingerSeconds: 60 }]);
+    const grant = job.take('cad');
+    expect(job.checkout('cad', { count: 3, booking, waitMs: 1000 }).kind).toBe('queued');
+    job.checkin(grant);
+    expect(fixture.ledger.grantsOf(job.session)).toMatchObject([{ count: 3, fromBooking: true }]);
+    expect(seats(fixture)).toBe('3 in use, 0 booked');
+  });
 });
 
 describe('a waiting booking of several features', () => {

@@ -114,3 +114,41 @@ it('forgets only a limited number of borrows in one command', async () => {
   fixture.pass(4 * dayMs);
   expect(await remembered(fixture)).toEqual(['cem']);
 });
+
+it('counts the time that a borrow had run before the step', async () => {
+  const fixture = new LedgerFixture([cad]);
+  lend(fixture, 'ann', 3);
+  fixture.pass(2 * dayMs);
+  fixture.step(stepMs, 'agreed');
+  fixture.pass(dayMs + borrowMarginMs - 1);
+  expect(await remembered(fixture)).toEqual(['ann']);
+  fixture.pass(1);
+  expect(await remembered(fixture)).toEqual([]);
+});
+
+it('forgets no borrow for the sake of one that has run its time', () => {
+  lowerLimits({ lapsedBorrowsMax: 1 });
+  const fixture = lapsed({ ann: 7 });
+  lend(fixture, 'bob', 1);
+  fixture.step(60_000, 'agreed');
+  fixture.pass(dayMs + borrowMarginMs);
+  fixture.reset(stepMs + 60_000);
+  expect(borrowers(fixture)).toEqual(['ann']);
+});
+
+it('neither previews nor records a borrow whose seats are free at the time that a reset reaches', () => {
+  const fixture = lapsed({ ann: 7 });
+  const toMs = startMs + 8 * dayMs + borrowMarginMs;
+  expect(fixture.ledger.previewTimeReset({ toMs })).toMatchObject({ toMs, borrows: 0 });
+  expect(fixture.reset(fixture.atMs - toMs).events.map(({ kind }) => kind)).toEqual(['timeReset', 'incident']);
+});
+
+it('answers a repeated return without the log, also if the license keeps the lapsed borrow', async () => {
+  const fixture = new LedgerFixture([{ ...cad, borrow: { ...borrow, returnsMax: 0 } }]);
+  const command = { kind: 'return', borrow: sessionId('ann') } as const;
+  lend(fixture, 'ann', 7);
+  fixture.step(stepMs, 'agreed');
+  fixture.run(command);
+  expect(await remembered(fixture)).toEqual(['ann']);
+  expect(fixture.ledger.replyWithoutEffect({ ...command, at: fixture.atMs })).toEqual({ kind: 'ok' });
+});

@@ -146,6 +146,14 @@ describe('a borrow of a named seat', () => {
     ann.checkin(grant);
     expect(fixture.run({ kind: 'return', borrow: id }).events).toMatchObject([{ kind: 'borrowEnded' }]);
   });
+
+  it('counts once for a max rule under ledger version 15 too, if the feature has one pool', () => {
+    const fixture = new LedgerFixture([{ ...unshared, named: { changesMax: 0, per: 'day' } }], { ledgerVersion: 15 });
+    applyRules(fixture, [{ feature: 'cad', kind: 'max', by: 'user', name: '*', count: 1 }]);
+    const ann = fixture.client('ann');
+    ann.take('cad');
+    expect(outcomeOf(ann.borrow('cad'))).toBe('borrowed');
+  });
 });
 
 describe("a denial names the user's own checkout", () => {
@@ -282,6 +290,13 @@ describe("a denial names the user's own checkout", () => {
     expect(holding().fixture.client('bob', { host: 'laptop' }).borrow('cad')).toMatchObject({
       denial: { code: 'NO_SEATS', message: expect.not.stringContaining('own checkout') },
     });
+  });
+
+  it('but not one that its session holds for another user', () => {
+    const service = new LedgerFixture([unshared]).client('service');
+    service.take('cad', { user: 'ann' });
+    const message = expect.not.stringContaining('Your own checkout');
+    expect(service.borrow('cad')).toMatchObject({ denial: { code: 'NO_SEATS', message } });
   });
 });
 

@@ -130,4 +130,24 @@ describe('the number of checkouts that fit', () => {
     });
     expect(counts).toEqual([2, '2', 3, '3']);
   });
+
+  it("in a session includes its queue entries, and each of a checkout's features", () => {
+    lowerLimits({ grantsPerSessionMax: 4 });
+    const ann = new LedgerFixture([cad, ...uncounted.slice(0, 3)]).client('ann');
+    ann.take('cad');
+    ann.checkout('cad', { waitMs: 1000 });
+    expect(checkOut(ann, 3)).toMatchObject(tooMany);
+    expect(checkOut(ann, 2).kind).toBe('granted');
+    expect(ann.checkout('f0')).toMatchObject(tooMany);
+  });
+
+  it('under a key includes no entry that has left the queue', () => {
+    lowerLimits({ bookingsPerKeyMax: 1 });
+    const book = { booking: secretHash('job'), book: true, waitMs: 1000 };
+    const ann = new LedgerFixture([cad]).client('ann');
+    ann.take('cad');
+    expect([ann.checkout('cad', book), ann.checkout('cad', book)]).toMatchObject([{ kind: 'queued' }, tooMany]);
+    ann.cancel(2);
+    expect(ann.checkout('cad', book).kind).toBe('queued');
+  });
 });

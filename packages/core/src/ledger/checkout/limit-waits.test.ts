@@ -349,6 +349,43 @@ describe('a limit with room', () => {
     ask('ann', { waitMs: 1000 });
     expect(fixture.pass(1000).events).toMatchObject([{ denial: { code: 'WAIT_OVER', rule: { where: 'line 1' } } }]);
   });
+
+  it('says in a denial that an earlier checkout waits for it', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(2)]);
+    const denialOf = (count: number) => JSON.stringify(newClient(fixture, 'ann').checkout('cad', { count }));
+    hold('ann');
+    ask('ann', { ...wait, count: 2 });
+    expect(denialOf(1)).toContain('1 are held or waited for. An earlier checkout is waiting for the rest.');
+    expect(denialOf(2)).toMatch(/MAX_REACHED/);
+    expect(denialOf(2)).not.toContain('An earlier checkout');
+  });
+
+  it('is not named at a timeout if another limit has none', () => {
+    const { fixture, ask, hold } = siteWith([{ ...eachUser(1), name: 'ann' }, team(2)]);
+    hold('bob', { count: 2 });
+    ask('ann', { waitMs: 1000 });
+    expect(fixture.pass(1000).events).toMatchObject([{ denial: { code: 'WAIT_OVER', rule: { where: 'line 2' } } }]);
+  });
+
+  it('goes to a waiter when a checkout that it counted leaves the queue', () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [{ ...cad, count: 1 }]);
+    hold('bob');
+    const leaving = newClient(fixture, 'ann');
+    leaving.checkout('cad', wait);
+    ask('ann', wait);
+    leaving.goodbye();
+    expect(queue()).toEqual(['ann 1 admitted']);
+  });
+
+  it('is open again once its waiter has left, also after a reload', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(2)]);
+    hold('ann');
+    const leaving = newClient(fixture, 'ann');
+    leaving.checkout('cad', { ...wait, count: 2 });
+    fixture.install([cad]);
+    leaving.goodbye();
+    expect(ask('ann')).toBe('granted');
+  });
 });
 
 describe('an admitted checkout', () => {
@@ -388,6 +425,47 @@ describe('an admitted checkout', () => {
     expect(ask('ann', wait)).toBe('QUEUE_FULL');
     served();
     expect(ask('ann', wait)).toBe('queued');
+  });
+
+  it('leaves the seats that it does not need to borrowers', () => {
+    const borrow = { longestSeconds: 3600, countMax: 2 };
+    const { fixture, ask, hold } = siteWith([eachUser(1)], [{ ...cad, count: 2, borrow }]);
+    const checkIn = hold('ann');
+    ask('ann', wait);
+    checkIn();
+    const outcomes = ['bob', 'cem'].map((user) => outcomeOf(newClient(fixture, user).borrow('cad')));
+    expect(outcomes).toEqual(['borrowed', 'NO_SEATS']);
+  });
+
+  it('adds no place to the queue by being served', () => {
+    lowerLimits({ queuePerFeatureMax: 1 });
+    const { ask, hold, served } = siteWith([eachUser(1)], [{ ...cad, count: 1 }]);
+    const checkIn = hold('ann');
+    ask('ann', wait);
+    checkIn();
+    served();
+    expect([ask('bob', wait), ask('cem', wait)]).toEqual(['queued', 'QUEUE_FULL']);
+  });
+});
+
+describe('a checkout in the queue', () => {
+  it('times out for lack of seats, although it fills its limit', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(1)], [{ ...cad, count: 1 }]);
+    hold('bob');
+    ask('ann', { waitMs: 1000 });
+    expect(fixture.pass(1000).events).toMatchObject([{ denial: { code: 'WAIT_OVER', count: 1, inUse: 1 } }]);
+  });
+
+  it('is served after another has left, while as many wait for a limit', () => {
+    const { fixture, ask, hold, served } = siteWith([eachUser(1)], [{ ...cad, count: 2 }]);
+    hold('ann');
+    const checkIn = hold('bob');
+    for (const user of ['ann', 'cem']) ask(user, wait);
+    const leaving = newClient(fixture, 'dee');
+    leaving.checkout('cad', wait);
+    leaving.goodbye();
+    checkIn();
+    expect(served()).toEqual(['cem 1']);
   });
 });
 
@@ -507,5 +585,125 @@ describe('a waiter', () => {
     ask('ann', { ...wait, shareKey: 'a', version: '1.0' });
     checkIn();
     expect(queue()).toEqual(['ann 1 waiting']);
+  });
+
+  it("is denied if it exceeds its limit by itself, although it shows a booking's key", () => {
+    const { ask } = siteWith([eachUser(2)]);
+    expect(ask('ann', { ...wait, booking, count: 3 })).toBe('MAX_REACHED');
+  });
+
+  it("divides the room of a common limit among its booking's parts, the first part first", async () => {
+    const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1.0', tokens: 2 }));
+    const { fixture, ask, hold, queue } = siteWith([eachUser(6, 'pool')], [{ name: 'pool', count: 20, tokens }]);
+    const checkIn = hold('ann', { count: 3 });
+    const counts = { count: 2, countMin: 1 };
+    ask('ann', { ...wait, book: true, booking, ...counts, more: [{ feature: 'mesh', ...counts }] });
+    checkIn();
+    expect(queue()).toEqual(['ann 2 admitted', 'ann 1 admitted']);
+    await expectRestoredServersAgree(fixture);
+  });
+
+  it('draws in the command that makes the booking, as do all others that it has seats for', () => {
+    const { fixture, ask, hold, queue } = siteWith([team(2)]);
+    const checkIn = hold('ann', { count: 2 });
+    ask('ann', { ...wait, book: true, booking, count: 2 });
+    for (const user of ['bob', 'ann', 'bob']) ask(user, { ...wait, booking });
+    checkIn();
+    serveQueues(fixture);
+    expect([holders(fixture), queue()]).toEqual([['bob', 'ann'], ['bob 1 waiting']]);
+  });
+
+  it('draws before a later one that asks for another feature of the booked tokens', () => {
+    const tokens = ['cad', 'mesh'].map((name) => ({ name, version: '1.0', tokens: 1 }));
+    const { fixture, ask, hold } = siteWith([eachUser(1, 'pool')], [{ name: 'pool', count: 9, tokens }]);
+    hold('ann', { book: true, booking });
+    const checkIn = hold('ann', { booking });
+    const leaving = newClient(fixture, 'ann');
+    leaving.checkout('cad', { ...wait, booking });
+    newClient(fixture, 'ann').checkout('mesh', { ...wait, booking });
+    ask('ann', { ...wait, booking });
+    leaving.goodbye();
+    checkIn();
+    expect([...fixture.ledger.grants()].at(-1)).toMatchObject({ feature: 'mesh', fromBooking: true });
+  });
+
+  it("draws from the booking that its limit counts, and not from another user's under the same key", () => {
+    const { fixture, ask, hold } = siteWith([eachUser(1)]);
+    for (const user of ['cem', 'ann']) hold(user, { book: true, booking });
+    const checkIn = hold('ann', { booking });
+    ask('ann', { ...wait, booking });
+    checkIn();
+    expect([...fixture.ledger.grants()].map(({ user, count }) => `${user} ${count}`).join()).toBe('cem 1,ann 0,ann 1');
+  });
+
+  it.each<[string, CheckoutOptions]>([
+    ['draws from a booking', { booking }],
+    ['joins a share', { shareKey: 'a' }],
+  ])('is recorded as admitted before it %s', (_, request) => {
+    const { fixture, ask, hold } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('ann', { ...request, ...(request.booking && { book: true }) });
+    const ann = newClient(fixture, 'ann');
+    ann.take('cad', request);
+    ask('ann', { ...wait, ...request });
+    const kinds = fixture.run({ kind: 'goodbye', ...ann.envelope() }).events.map(({ kind }) => kind);
+    expect(kinds.filter((kind) => kind === 'admitted' || kind === 'granted')).toEqual(['admitted', 'granted']);
+  });
+
+  it('is served in order of arrival if places in several shares become free at once', () => {
+    const { fixture, ask, hold } = siteWith(
+      [{ ...eachUser(3), name: 'ann' }],
+      [{ ...cad, sharedBy: ['key'], sharersMax: 2 }],
+    );
+    const cem = newClient(fixture, 'cem');
+    for (const shareKey of ['b', 'a', 'c']) {
+      hold('ann', { shareKey });
+      cem.take('cad', { shareKey });
+    }
+    for (const shareKey of ['a', 'b', 'c']) ask('ann', { ...wait, shareKey, label: shareKey });
+    cem.goodbye();
+    expect([...fixture.ledger.grants()].flatMap(({ label }) => label ?? [])).toEqual(['a', 'b', 'c']);
+  });
+
+  it("joins the share that its limit counts, and not another user's in a lower version", () => {
+    const shared: TestFeature = { ...cad, sharedBy: ['key'], sharersMax: 2 };
+    const { fixture, ask, hold } = siteWith([eachUser(1)], [shared, { ...shared, version: '2.0' }]);
+    hold('ann', { shareKey: 'a', version: '2.0' });
+    const checkIn = hold('bob', { shareKey: 'a', version: '2.0' });
+    hold('cem', { shareKey: 'a' });
+    ask('ann', { ...wait, shareKey: 'a' });
+    checkIn();
+    expect([...fixture.ledger.grants()].at(-1)).toMatchObject({ user: 'ann', version: '2.0' });
+  });
+
+  it('takes a place that becomes free in its own share, while another share under the key is open', () => {
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [{ ...cad, sharedBy: ['key'], sharersMax: 2 }]);
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('bob', { shareKey: 'a' });
+    hold('cem', { shareKey: 'a' });
+    expect(ask('ann', { ...wait, shareKey: 'a' })).toBe('queued');
+    checkIn();
+    expect([holders(fixture), queue()]).toEqual([['ann', 'cem', 'ann'], []]);
+  });
+
+  it("joins a share that was too small, once another of its user's checkouts has enlarged it", () => {
+    const { ask, hold, queue, served } = siteWith([eachUser(2)], [{ ...cad, sharedBy: ['key'] }]);
+    hold('cem', { shareKey: 'a' });
+    const checkIn = hold('ann', { shareKey: 'own', count: 2 });
+    for (const request of [{ shareKey: 'a' }, { shareKey: 'b' }, { shareKey: 'a', version: '1.0' }])
+      ask('ann', { ...wait, count: 2, ...request });
+    checkIn();
+    served();
+    expect(queue()).toEqual(['ann 2 waiting']);
+  });
+
+  it('joins a share once after a reload', () => {
+    const shared: TestFeature = { ...cad, sharedBy: ['key'], sharersMax: 3 };
+    const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [shared]);
+    hold('ann', { shareKey: 'a' });
+    const checkIns = ['bob', 'cem'].map((user) => hold(user, { shareKey: 'a' }));
+    ask('ann', { ...wait, shareKey: 'a' });
+    fixture.install([shared]);
+    for (const checkIn of checkIns) checkIn();
+    expect([holders(fixture), queue()]).toEqual([['ann', 'ann'], []]);
   });
 });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 describe('a checkout that accepts fewer seats', () => {
   it('gets its full count if enough seats are free', () => {
@@ -100,5 +101,11 @@ describe('a checkout that accepts fewer seats', () => {
     expect(fixture.client('ann').checkout('build', { count: 9, countMin: 1 })).toMatchObject({
       denial: { code: 'COUNT_TOO_HIGH' },
     });
+  });
+
+  it('gets as many as a max rule allows', () => {
+    const fixture = new LedgerFixture([{ name: 'build', count: 8 }]);
+    applyRules(fixture, [{ feature: 'build', kind: 'max', by: 'user', name: '*', count: 3 }]);
+    expect(fixture.client('ann').checkout('build', { count: 8, countMin: 2 })).toMatchObject({ grant: { count: 3 } });
   });
 });

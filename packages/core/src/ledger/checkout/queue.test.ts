@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 const everybody = () => true;
 
@@ -86,6 +87,36 @@ describe('the queue', () => {
       .run({ kind: 'tick' })
       .events.map((event) => (event.kind === 'unqueued' ? event.entry.id : event.kind));
     expect(ended).toEqual([...ids.filter((_, i) => i % 2 === 1), ...ids.filter((_, i) => i % 2 === 0)]);
+  });
+
+  it('puts a new entry with a higher priority first', () => {
+    const { fixture, wait } = full(pool(1));
+    applyRules(fixture, [{ feature: 'compare', kind: 'priority', by: 'user', name: 'user-b', count: 5 }]);
+    expect([wait('a').position, wait('b').position]).toEqual([1, 1]);
+  });
+
+  it('ends a wait when its personal key expires', () => {
+    const { fixture } = full(pool(1));
+    fixture.run({ kind: 'userAdd', users: [{ name: 'ann', key: 'ann-1' }], untilMs: fixture.atMs + 5000 });
+    fixture.client('ann').checkout('compare', { credential: 'ann-1', waitMs: 60_000 });
+    expect(fixture.pass(5000).events).toMatchObject([{ kind: 'unqueued', denial: { code: 'KEY_EXPIRED' } }]);
+  });
+
+  it('keeps an entry through a reload as long as count and overdraft together suffice', () => {
+    const { fixture, wait } = full(pool(3));
+    const { session } = wait('a', { count: 3 });
+    fixture.install([{ ...pool(2), overdraft: 1 }]);
+    expect(fixture.ledger.queueOf(session)).toHaveLength(1);
+    fixture.install([pool(2)]);
+    expect(fixture.ledger.queueOf(session)).toEqual([]);
+  });
+
+  it('ends the wait for a removed feature under ledger version 14 too', () => {
+    const fixture = new LedgerFixture([pool(1)], { ledgerVersion: 14 });
+    fixture.client('holder').take('compare');
+    fixture.client('a').checkout('compare', { waitMs: 60_000 });
+    fixture.install([{ name: 'other', count: 1 }]);
+    expect(fixture.ledger.summary().queued).toBe(0);
   });
 });
 

@@ -3,13 +3,13 @@ import { ledgerLimits } from '../contract/limits.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 import { lowerLimits } from '../testing/lower-limits.ts';
 
-function site() {
-  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+function site(ledgerVersion = 16) {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
   fixture.client('holder').take('cad');
   /** The user under which a denial is recorded immediately, or '' if it is only counted. */
   const deny = (account: string, address: string, user = account): string => {
     const client = fixture.client(`c${fixture.index}`, { user: account, host: 'host' });
-    const { events } = fixture.run(client.checkoutCommand('cad', { address, user }));
+    const { events } = fixture.run(client.checkoutCommand('cad', { address, ...(user !== account && { user }) }));
     return events.flatMap((event) => (event.kind === 'denied' ? event.user : [])).join();
   };
   return { fixture, deny };
@@ -31,4 +31,23 @@ it("gives a service's users limits of their own, which have room again after a m
   expect(denyAll('10.0.0.2', ['dee', 'eve'])).toEqual(['dee', '*']);
   fixture.pass(ledgerLimits.denialsJoinedMs);
   expect(denyAll('10.0.0.1', ['cem', 'eve'])).toEqual(['cem', 'eve']);
+});
+
+it.each([
+  [15, ['']],
+  [16, ['one', 'two']],
+])('under ledger version %i records denials that differ in their project as %j', (ledgerVersion, projects) => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }], { ledgerVersion });
+  const events = ['one', 'two'].flatMap((project) => {
+    const client = fixture.client(project, { user: 'ann', host: 'desk', project });
+    return fixture.run(client.checkoutCommand('unlicensed')).events;
+  });
+  expect(events.flatMap((event) => (event.kind === 'denied' ? (event.project ?? '') : []))).toEqual(projects);
+});
+
+it('goes on counting a denial across the raise to ledger version 16', () => {
+  const { fixture, deny } = site(15);
+  expect(deny('ann', '10.0.0.1')).toBe('ann');
+  fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+  expect(deny('ann', '10.0.0.1')).toBe('');
 });

@@ -178,4 +178,49 @@ describe('a lingering seat', () => {
     a.goodbye();
     expect([...fixture.ledger.grants()]).toMatchObject([{ state: 'lingering' }]);
   });
+
+  it('is used by its holder again during the minimum time', () => {
+    const a = new LedgerFixture([{ name: 'compare', count: 1, minimumSeconds: 60 }]).client('a');
+    a.checkin(a.take('compare'));
+    expect(a.checkout('compare').kind).toBe('granted');
+  });
+
+  it('only runs out once the license has no lingering any more', () => {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 2, lingerSeconds: 60 }]);
+    const a = fixture.client('a');
+    a.checkin(a.take('compare'));
+    fixture.install([{ name: 'compare', count: 2 }]);
+    a.take('compare');
+    expect(fixture.pool('compare')).toMatchObject({ inUse: 2 });
+    fixture.pass(60_000);
+    expect(fixture.pool('compare')).toMatchObject({ inUse: 1 });
+  });
+
+  it('does not go to a checkout that has left the queue', () => {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 1, lingerSeconds: 60 }]);
+    const a = fixture.client('a');
+    const grant = a.take('compare');
+    a.checkout('compare', { waitMs: 9000 });
+    a.cancel(a.seq);
+    a.checkin(grant);
+    expect([...fixture.ledger.grants()]).toMatchObject([{ state: 'lingering' }]);
+  });
+
+  it("serves each user's queued checkout if several begin to linger in one command", () => {
+    const fixture = new LedgerFixture([{ name: 'compare', count: 2, lingerSeconds: 60 }]);
+    const [service, next] = ['service', 'next'].map((name) => fixture.client(name, { user: 'web', host: 'pod' }));
+    for (const user of ['ann', 'bob']) service!.take('compare', { user });
+    for (const user of ['ann', 'bob']) next!.checkout('compare', { user, waitMs: 9000 });
+    service!.goodbye();
+    expect(fixture.ledger.grantsOf(next!.session)).toMatchObject([{ user: 'ann' }, { user: 'bob' }]);
+  });
+
+  it('of a host stays with that host when user names begin to ignore case', () => {
+    const feature: TestFeature = { name: 'compare', count: 1, sharedBy: ['host'], lingerSeconds: 60 };
+    const fixture = new LedgerFixture([feature], { ledgerVersion: 15 });
+    const a = fixture.client('a');
+    a.checkin(a.take('compare'));
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+    expect(a.checkout('compare').kind).toBe('granted');
+  });
 });

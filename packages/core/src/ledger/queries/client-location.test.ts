@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { allSteps } from '../../steps/all-steps.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { applyRules } from '../testing/policy-fixture.ts';
 
 const nobody = { user: '', host: '', address: '', project: '', product: '', display: '' };
 const features = ['cad', 'cam'].map((name) => ({ name, count: 200 }));
@@ -24,4 +25,18 @@ it('searches many grants in several steps', () => {
   const ann = fixture.client('ann');
   for (let grants = 0; grants < 130; grants++) ann.take('cad');
   expect([...fixture.ledger.locateUser!('cad', { ...nobody, user: 'bob' })]).toHaveLength(1);
+});
+
+it('locates a user by a borrow', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1, borrow: { longestSeconds: 3600, countMax: 1 } }]);
+  fixture.client('ann', { user: 'ann', host: 'laptop' }).borrow('cad', { address: '10.0.0.1' });
+  const location = allSteps(fixture.ledger.locateUser!('cad', { ...nobody, user: 'ann' }));
+  expect(location).toEqual({ host: 'laptop', address: '10.0.0.1' });
+});
+
+it('names a rule on hosts as a dependency only while the host is unknown', () => {
+  const fixture = new LedgerFixture(features);
+  applyRules(fixture, [{ feature: 'cad', kind: 'exclude', by: 'host', name: 'lab' }]);
+  const dependenciesOn = (host: string) => fixture.ledger.locationDependencies!('cad', { ...nobody, host }, undefined);
+  expect([dependenciesOn(''), dependenciesOn('desk')]).toMatchObject([[{ property: 'host', line: 1 }], []]);
 });

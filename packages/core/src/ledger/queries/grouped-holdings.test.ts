@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
+import { readSnapshot } from '../snapshot/snapshot-reader.ts';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { groupedHoldingsOf } from './grouped-holdings.ts';
 
 it("lists a session's holdings by kind, and follows their changes", () => {
   const fixture = new LedgerFixture([{ name: 'cad', count: 4 }]);
@@ -14,4 +16,12 @@ it("lists a session's holdings by kind, and follows their changes", () => {
   fixture.run({ kind: 'revoke', grants: [first], reason: '' });
   fixture.run({ kind: 'settle', grants: [first] });
   expect(seats()).toEqual([3, undefined]);
+});
+
+it('does not group unchanged holdings again', async () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1 }]);
+  fixture.client('service').take('cad');
+  const state = await readSnapshot(fixture.ledger.snapshot());
+  const session = state.sessions.first()!;
+  expect(groupedHoldingsOf(state, session)).toBe(groupedHoldingsOf(state, session));
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { changedSettingsVersion, frozenWaitVersion } from '../contract/ledger-versions.ts';
+import { createLedger } from '../create-ledger.ts';
 import { defaultHoldMs, LedgerFixture, testSettings } from '../testing/ledger-fixture.ts';
 
 const features = [
@@ -25,4 +26,9 @@ it('stores a shorter wait only for the features that open before the others', ()
   expect(fixture.ledger.openingWait()).toEqual({ longestMs: defaultHoldMs, shorterMs, waitedMs: 0 });
   fixture.run({ kind: 'prolongWait', settings: { ...testSettings, leaseMs: 3_600_000 } });
   expect(fixture.ledger.openingWait()).toEqual({ longestMs: hourHoldMs, shorterMs, waitedMs: 0 });
+});
+
+it('previews no wait before the triad is formed', () => {
+  const ledger = createLedger({ verifyLicense: () => undefined });
+  expect(ledger.openingTimesAfterRecovery({ leaseMs: 3_600_000 })).toEqual({ earlier: [], othersInMs: 0 });
 });

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import type { PolicyDocument } from '../../policy/document.ts';
+import { parsePolicy } from '../../policy/parse-policy.ts';
 import { allSteps } from '../../steps/all-steps.ts';
 import { applyCommand } from '../apply/apply-command.ts';
 import { LedgerState } from '../state/ledger-state.ts';
@@ -9,6 +10,9 @@ import { type PolicyPreview, previewPolicy } from './policy-report.ts';
 const grants = 2_000;
 const rule = { line: 3, feature: 'compare', kind: 'max', by: 'user', name: '*', count: 1 } as const;
 const document: PolicyDocument = { groups: {}, hostGroups: {}, rules: [rule] };
+const excludingLeft = parsePolicy(
+  'policy: 1\ngroups: { left: { directory: Left } }\nfeatures: { compare: { exclude: [{ group: left }] } }',
+);
 
 function populated(): LedgerState {
   const state = new LedgerState();
@@ -90,4 +94,39 @@ it('applies the rules of a feature to the seats that it takes from a suite', () 
   const fixture = new LedgerFixture([{ name: 'studio', count: 2, suite: [{ name: 'compare', version: '1.0' }] }]);
   fixture.client('ann').take('compare', { count: 2 });
   expect(allSteps(fixture.ledger.previewPolicy(document)).denied).toMatchObject([{ feature: 'compare', has: 2 }]);
+});
+
+it('counts held and queued seats together, and tokens at their price', () => {
+  const fixture = new LedgerFixture([
+    { name: 'pool', count: 3, tokens: [{ name: 'compare', version: '1.0', tokens: 3 }] },
+  ]);
+  const ann = fixture.client('ann');
+  ann.take('compare');
+  ann.checkout('compare', { waitMs: 1000 });
+  const rules = [rule, { ...rule, line: 4, feature: 'pool', count: 5 }];
+  expect(allSteps(fixture.ledger.previewPolicy({ ...document, rules })).denied).toMatchObject([
+    { feature: 'compare', has: 2 },
+    { feature: 'pool', has: 6 },
+  ]);
+});
+
+it('says whether the groups change', () => {
+  const { ledger } = new LedgerFixture([{ name: 'compare', count: 1 }]);
+  const previews = [document, { ...document, groups: { team: ['ann'] } }].map((one) => ledger.previewPolicy(one));
+  expect(previews.map((work) => allSteps(work).areGroupsChanged)).toEqual([false, true]);
+});
+
+it('takes the supposed members of a directory group in place of the stored ones', () => {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 2 }]);
+  for (const user of ['ann', 'bob']) fixture.client(user, { user }).take('compare');
+  fixture.run({ kind: 'members', group: 'Left', set: [{ user: 'ann' }], remove: [], isLast: true });
+  const supposed = () => new Map([['bob', { user: 'bob' }]]);
+  expect(allSteps(fixture.ledger.previewPolicy(excludingLeft)).denied).toMatchObject([{ user: 'ann' }]);
+  expect(allSteps(fixture.ledger.previewPolicy(excludingLeft, supposed)).denied).toMatchObject([{ user: 'bob' }]);
+});
+
+it('takes everybody for a member of an excluded directory group that has not been read', () => {
+  const fixture = new LedgerFixture([{ name: 'compare', count: 2 }]);
+  fixture.client('ann', { user: 'ann' }).take('compare');
+  expect(allSteps(fixture.ledger.previewPolicy(excludingLeft)).denied).toMatchObject([{ user: 'ann' }]);
 });

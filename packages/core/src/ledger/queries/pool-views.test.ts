@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { createLedger } from '../create-ledger.ts';
-import { LedgerFixture } from '../testing/ledger-fixture.ts';
+import { LedgerFixture, licenseText } from '../testing/ledger-fixture.ts';
 
 const cad = { name: 'cad', count: 2, borrow: { longestSeconds: 3600, countMax: 1 } };
 const render = { name: 'render', count: 5, metered: 'day' } as const;
@@ -34,4 +34,26 @@ it('knows which features the active license has', () => {
   expect(licensed()).toEqual(['cad']);
   fixture.install([render]);
   expect(licensed()).toEqual(['render']);
+});
+
+it('does not list a removed pool that only remembers its named users', () => {
+  const fixture = new LedgerFixture([{ name: 'cad', count: 1, named: { changesMax: 0, per: 'day' } }]);
+  fixture.run({ kind: 'name', feature: 'cad', user: 'ann' });
+  fixture.install([render]);
+  expect(fixture.ledger.poolsOf('cad')).toEqual([]);
+});
+
+it('shows no count of checkouts at a limit if there are none', () => {
+  expect(new LedgerFixture([cad]).pool('cad')).not.toHaveProperty('atLimit');
+});
+
+it('names the packages that seats come from, during their period', () => {
+  const period = { startsAt: '2026-07-01T00:00:00Z', expiresAt: '2026-08-01T00:00:00Z' };
+  const studio = { name: 'studio', count: 3, package: [{ name: 'cad', version: '1.0' }], ...period };
+  const others = [licenseText([studio], { id: 'add-on' })];
+  const { ledger } = new LedgerFixture([{ name: 'cad', count: 2 }], { others });
+  const packagesAround = (time: string) => [-1, 0].map((ms) => ledger.pools(Date.parse(time) + ms)[0]!.packages);
+  const packages = [{ name: 'studio', count: 3 }];
+  expect(packagesAround(period.startsAt)).toEqual([undefined, packages]);
+  expect(packagesAround(period.expiresAt)).toEqual([packages, undefined]);
 });

@@ -81,3 +81,19 @@ it('counts the use of a reservation for every feature in each feature separately
   fixture.client('ann', { user: 'ann' }).take('cam');
   expect(listedIn(fixture)).toEqual([['ann 1', 'bob 2'], ['bob 2']]);
 });
+
+it.each([
+  [1, [undefined, undefined]],
+  [2, [undefined, true]],
+  [3, [undefined, true]],
+  [4, [true, true]],
+])('with %i reserved seats, shows two versions of two seats as fully reserved: %j', (zoe, expected) => {
+  const versions = ['1', '2'].map((version) => ({ name: 'cad', version, count: 2 }));
+  const { ledger } = reserving(versions, { zoe });
+  expect(ledger.pools().map(({ isFullyReserved }) => isFullyReserved)).toEqual(expected);
+});
+
+it('lists no reservations for a version that is not licensed', () => {
+  const { ledger } = reserving([{ name: 'cad', count: 2 }], { zoe: 1 });
+  expect(ledger.reservations?.({ feature: 'cad', version: '9.0' }, 5)).toEqual([]);
+});

@@ -109,6 +109,31 @@ describe('a denial promises more seats', () => {
     expect(shown(fixture, ann.checkout('cad'), { session: ann.session }).earliestMs).toBeUndefined();
   });
 
+  it("by the end of a borrow on the user's own named seat", () => {
+    const fixture = ledgerWith({ borrow, sharersMax: 1, named: { changesMax: 1, per: 'day' } });
+    const ann = fixture.client('ann');
+    ann.borrow('cad');
+    const { earliestMs } = shown(fixture, ann.checkout('cad'), { session: ann.session });
+    expect(earliestMs).toBe(startMs + hourMs + ledgerLimits.borrowMarginMs);
+  });
+
+  it("by the end of the previous user's borrow on a named seat, once that is its only use", () => {
+    const cad: TestFeature = { name: 'cad', count: 3, borrow, sharersMax: 2, named: { changesMax: 0, per: 'day' } };
+    const fixture = new LedgerFixture([cad], { ledgerVersion: 15 });
+    const [upper, lower] = [fixture.client('upper', { user: 'Ann' }), fixture.client('lower', { user: 'ann' })];
+    for (let uses = 0; uses < 2; uses++) upper.take('cad');
+    const grant = lower.take('cad');
+    lower.borrow('cad');
+    fixture.run({ kind: 'raiseVersion', ledgerVersion: 16 });
+    for (const user of ['cem', 'bob']) fixture.run({ kind: 'name', feature: 'cad', user });
+    const opening = { user: 'bob', host: 'desk' };
+    const bob = fixture.client('bob', opening);
+    const promise = () => shown(fixture, bob.checkout('cad'), { opening }).earliestMs;
+    expect(promise()).toBeUndefined();
+    lower.checkin(grant);
+    expect(promise()).toBe(startMs + hourMs + ledgerLimits.borrowMarginMs);
+  });
+
   it('not by a suite from which the policy excludes the user', () => {
     const fixture = ledgerWith({}, { ...renewed, name: 'studio', suite: [{ name: 'cad', version: '1' }] });
     const rules = [{ kind: 'exclude', feature: 'studio', line: 1, by: 'user', name: 'bob' }] as const;

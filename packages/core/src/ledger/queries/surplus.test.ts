@@ -1,5 +1,6 @@
+import { hourMs } from '@lic/runtime/internal/durations';
 import { expect, it } from 'vitest';
-import { LedgerFixture, type TestFeature } from '../testing/ledger-fixture.ts';
+import { anyHash, LedgerFixture, licenseText, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 
 const borrow = { longestSeconds: 86_400, countMax: 1 };
 
@@ -87,3 +88,28 @@ it('takes no used units for a surplus', () => {
   expect(surplusAt(1)).toEqual([]);
   expect(fixture.ledger.surpluses?.()).toEqual([]);
 });
+
+it('takes no borrow of an expired pool for a surplus', () => {
+  const { fixture, clientOf } = poolWith({ borrow, expiresAt: new Date(startMs + hourMs).toISOString() });
+  clientOf('ann').borrow('cad');
+  fixture.pass(hourMs);
+  expect([fixture.pool('cad')?.inUse, fixture.ledger.surpluses?.()]).toEqual([1, []]);
+});
+
+it.each([
+  ['at its beginning', hourMs, 1],
+  ['at its end', 3 * hourMs, 0],
+  ['after it', 4 * hourMs, 1],
+])(
+  'hides a surplus during a provisional step only if seats expire within it: an expiry %s',
+  (_, expiresInMs, surpluses) => {
+    const expiresAt = new Date(startMs + expiresInMs).toISOString();
+    const others = [licenseText([{ name: 'cad', count: 1, expiresAt }], { id: 'add-on' })];
+    const fixture = new LedgerFixture([{ name: 'cad', count: 3 }], { others });
+    fixture.client('ann').take('cad', { count: 4 });
+    fixture.run({ kind: 'install', license: licenseText([{ name: 'cad', count: 1 }]), others, licenseHash: anyHash });
+    fixture.pass(hourMs);
+    fixture.step(2 * hourMs, 'start');
+    expect(fixture.ledger.surpluses?.()).toHaveLength(surpluses);
+  },
+);
