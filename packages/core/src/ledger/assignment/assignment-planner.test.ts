@@ -266,6 +266,7 @@ describe('an entry', () => {
     site.planner.returned(session);
     expect([site.next(), site.apply('ann')]).toEqual([['ann'], 1]);
     site.planner.returned(session);
+    site.wait('bob', { count: 2 });
     expect(site.next()).toEqual([]);
   });
 });

@@ -20,17 +20,17 @@ export function serveAndAdmit(state: LedgerState): void {
 
 /**
  * Moves the waiters that all their limits allow to the end of their queues, in order of arrival. Afterwards, the
- * first waiter at each limit exceeds that limit. Returns whether any was admitted.
+ * first waiter at each limit exceeds that limit. Returns whether any has left its limit, which may let others share.
  */
 export function admitWaiters(state: LedgerState): boolean {
   const { limitWaiters } = state;
-  let hasAdmitted = false;
+  let hasMoved = false;
   for (let waiter = limitWaiters.takeDue(); waiter !== undefined; waiter = limitWaiters.takeDue())
-    if (examine(state, waiter)) hasAdmitted = true;
-  return hasAdmitted;
+    if (examine(state, waiter)) hasMoved = true;
+  return hasMoved;
 }
 
-/** Admits the waiter, or lets it stand at the limit that stops it. Returns whether it was admitted. */
+/** Admits the waiter, or lets it stand at the limit that stops it. Returns whether it has left its limit. */
 function examine(state: LedgerState, waiter: QueuedCheckout): boolean {
   state.visits++;
   const parts = partsOf(waiter);
@@ -42,7 +42,7 @@ function examine(state: LedgerState, waiter: QueuedCheckout): boolean {
   const limitAt = demands.findIndex(stops);
   if (limitAt >= 0) {
     state.limitWaiters.move(waiter, () => state.change(waiter, { limitAt }));
-    return false;
+    return true;
   }
   for (const [part, count] of allowedCounts(parts, demands)) admitToQueue(state, part, count);
   return true;

@@ -382,7 +382,7 @@ describe('a limit with room', () => {
     hold('ann');
     const leaving = newClient(fixture, 'ann');
     leaving.checkout('cad', { ...wait, count: 2 });
-    fixture.install([cad]);
+    fixture.install([{ ...cad, count: 11 }]);
     leaving.goodbye();
     expect(ask('ann')).toBe('granted');
   });
@@ -702,8 +702,29 @@ describe('a waiter', () => {
     hold('ann', { shareKey: 'a' });
     const checkIns = ['bob', 'cem'].map((user) => hold(user, { shareKey: 'a' }));
     ask('ann', { ...wait, shareKey: 'a' });
-    fixture.install([shared]);
+    fixture.install([{ ...shared, count: 11 }]);
     for (const checkIn of checkIns) checkIn();
     expect([holders(fixture), queue()]).toEqual([['ann', 'ann'], []]);
+  });
+
+  it('has consecutive ids for the parts of its booking', () => {
+    const { fixture, ask, hold } = siteWith([eachUser(1)], [cad, { name: 'mesh', count: 5 }]);
+    hold('ann');
+    ask('ann', { ...wait, book: true, booking, more: [{ feature: 'mesh', count: 1 }] });
+    const [first, second] = ['cad', 'mesh'].map((name) => Number([...fixture.ledger.queue(name)][0]!.id.slice(1)));
+    expect(second).toBe(first! + 1);
+  });
+
+  it('joins a share in the command in which an earlier waiter moves on from the limit that stopped both', () => {
+    const ofProject: TestRule = { feature: 'cad', kind: 'max', by: 'project', name: 'p', count: 2 };
+    const { ask, hold, queue } = siteWith([team(1), ofProject, eachUser(3)], [{ ...cad, sharedBy: ['key'] }]);
+    hold('ann', { shareKey: 'a' });
+    const checkIn = hold('cem', { project: 'p', count: 2 });
+    hold('dee', { count: 3 });
+    ask('dee', { ...wait, project: 'p' });
+    ask('bob', { ...wait, project: 'p', shareKey: 'a' });
+    expect(queue()).toEqual(['dee 1 waiting', 'bob 1 waiting']);
+    checkIn();
+    expect(queue()).toEqual(['dee 1 waiting']);
   });
 });

@@ -59,7 +59,7 @@ export class ModelLimitWaits extends ModelSources {
     return this.#standing().some(({ at }) => at?.key === key);
   }
 
-  /** Lets waiters move on, the earliest first, until none can. Returns whether any joined the queue. */
+  /** Lets waiters move on, the earliest first, until none can. Returns whether any did. */
   protected admitWaiters(): boolean {
     const standing = this.#standing();
     for (const [index, { entry, limits, at }] of standing.entries()) {
@@ -68,7 +68,8 @@ export class ModelLimitWaits extends ModelSources {
       if (at !== undefined && stops(at)) continue;
       entry.limitAt = limits.findIndex(stops);
       if (entry.limitAt < 0) this.#admit(this.partsOf(entry), limits);
-      return this.admitWaiters() || entry.limitAt < 0;
+      this.admitWaiters();
+      return true;
     }
     return false;
   }
