@@ -701,10 +701,10 @@ describe('a waiter', () => {
     const { fixture, ask, hold, queue } = siteWith([eachUser(1)], [shared]);
     hold('ann', { shareKey: 'a' });
     const checkIns = ['bob', 'cem'].map((user) => hold(user, { shareKey: 'a' }));
-    ask('ann', { ...wait, shareKey: 'a' });
+    for (const shareKey of ['a', 'b']) ask('ann', { ...wait, shareKey });
     fixture.install([{ ...shared, count: 11 }]);
     for (const checkIn of checkIns) checkIn();
-    expect([holders(fixture), queue()]).toEqual([['ann', 'ann'], []]);
+    expect([holders(fixture), queue()]).toEqual([['ann', 'ann'], ['ann 1 waiting']]);
   });
 
   it('has consecutive ids for the parts of its booking', () => {
