@@ -245,7 +245,7 @@ public final class Request {
   Claim.Wanted wantedToBorrow() {
     Arguments.check(wanted.countMin() == wanted.count(), "count", "exact for a borrow");
     Arguments.check(
-        wanted.holder().equals(Holder.NONE),
+        !wanted.holder().hasNames() && wanted.holder().label() == null,
         "request",
         "without user, project and label for a borrow");
     return wantedAtOnce();

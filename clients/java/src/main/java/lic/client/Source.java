@@ -2,6 +2,7 @@ package lic.client;
 
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import lic.client.internal.site.FileNames;
 
@@ -36,6 +37,16 @@ public record Source(Kind kind, Optional<Path> path) {
    */
   public Source(Kind kind) {
     this(kind, Optional.empty());
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Source that && kind == that.kind && path.equals(that.path);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(kind, path);
   }
 
   @Override

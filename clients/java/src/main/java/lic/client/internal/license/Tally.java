@@ -26,6 +26,16 @@ public final class Tally {
     static Account of(Use use) {
       return new Account(use.pool(), !use.user().isEmpty());
     }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Account that && pool.equals(that.pool) && hasUser == that.hasUser;
+    }
+
+    @Override
+    public int hashCode() {
+      return pool.hashCode() ^ Boolean.hashCode(hasUser);
+    }
   }
 
   private final Map<Account, PoolSeats> accounts = new LinkedHashMap<>();

@@ -16,6 +16,16 @@ public record Access(String id, String secret) {
     return id.contains(".user-");
   }
 
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Access that && id.equals(that.id) && secret.equals(that.secret);
+  }
+
+  @Override
+  public int hashCode() {
+    return id.hashCode();
+  }
+
   /** Returns the field {@code access} of a hello. */
   public JsonObject prove(String nonce, String certificateSha256) {
     String lines = String.join("\n", "lic-access-v1", id, nonce, certificateSha256);

@@ -95,6 +95,19 @@ public record Address(String scheme, String host, int port) {
   }
 
   @Override
+  public boolean equals(Object other) {
+    return other instanceof Address that
+        && scheme.equals(that.scheme)
+        && host.equals(that.host)
+        && port == that.port;
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(scheme, host, port);
+  }
+
+  @Override
   public String toString() {
     return scheme + "://" + host + ":" + port;
   }
