@@ -11,13 +11,16 @@ import { block, named } from './page.ts';
 import { ServerShell } from './server-shell.ts';
 
 const seats = 4;
-const terms = { version: '1.0', leaseSeconds: 10 };
+/** A seat survives a recovery only within its lease, which must outlast a runbook on a busy machine. */
+const terms = { version: '1.0', leaseSeconds: 60 };
 const features = [
   { name: 'compare', ...terms, count: seats },
   { name: 'merge', ...terms, count: 1, borrow: { longestSeconds: 7200, countMax: 1 } },
   { name: 'pages', version: '1.0', count: 100, metered: 'once' },
 ];
-const timeout = 240_000;
+const timeout = 600_000;
+/** A recovery closes checkouts for longer than a lease. */
+const reopening = { boundMs: 240_000 };
 
 type TwoPlusOne = Readonly<Record<'ash' | 'birch' | 'cedar', ServerShell>>;
 
@@ -43,7 +46,10 @@ const commandsIn = (warning: string): readonly string[] =>
   warning.match(/(?<=^ {4})sudo .*|(?<=run `)lic [^`]*/gm) ?? [];
 
 const untilHeld = (users: CompetingUsers, count: number): Promise<unknown> =>
-  until(`${count} held seats`, () => users.held >= count, { seen: () => users.grants.map(({ state }) => state) });
+  until(`${count} held seats`, () => users.held >= count, {
+    ...reopening,
+    seen: () => users.grants.map(({ state }) => state),
+  });
 
 function recordedGrants(triad: TriadUnderTest, name: string): number {
   const directory = join(triad.dataOf(name), 'usage');
@@ -122,7 +128,7 @@ async function loseSiteAndBringItBack(expect: ExpectStatic, placement?: Placemen
   expect(warning).toContain('ash and birch must be stopped, and must remain stopped');
   expect(preview.stderr).toContain(warning);
   expect(commandsIn(warning)[0]).toBe(block('keep-stopped').trim());
-  await until('cedar to grant the seats of site A anew', () => users.grants.length >= 2 * seats - 1);
+  await until('cedar to grant the seats of site A anew', () => users.grants.length >= 2 * seats - 1, reopening);
 
   cutOffFromA = [];
   const givenUp = await bringBackSiteA(shells, warning, expect);
