@@ -115,7 +115,7 @@ describe('a blocked thread', () => {
     },
   );
 
-  test('is not looked for while the client only holds a seat and waits in the queue', async () => {
+  test('is not looked for while the client only holds a seat and waits in the queue', { tags: 'slow' }, async () => {
     const { client, runtime, world, run } = await busyProduct(1);
     await run(client.checkout('compare'));
     void client.checkout('compare', { wait: 600_000 });

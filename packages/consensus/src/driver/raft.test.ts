@@ -12,7 +12,7 @@ describe('leadership', () => {
     expect(leader.events).toEqual(['gained 1']);
   });
 
-  it('moves within 100 ms after the leader is killed, and nothing is lost', async () => {
+  it('moves within 100 ms after the leader is killed, and nothing is lost', { tags: 'slow' }, async () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const triad = await TestTriad.start(`kill ${seed}`);
       const first = await triad.decided();

@@ -34,19 +34,23 @@ describe('a power cut at any call of an opening', () => {
   it.for([
     ['nothing', 0],
     ['only its header', segmentHeaderBytes],
-  ] as const)('is no damage if the newest segment in use had received %s', async ([, writtenBytes]) => {
-    const disk = await storedLog(4);
-    unwrite(disk, 2, writtenBytes);
-    await cutPowerAtEachCall({ disk, check: hasEntries(1, 2, 3) });
-  });
+  ] as const)(
+    'is no damage if the newest segment in use had received %s',
+    { tags: 'slow' },
+    async ([, writtenBytes]) => {
+      const disk = await storedLog(4);
+      unwrite(disk, 2, writtenBytes);
+      await cutPowerAtEachCall({ disk, check: hasEntries(1, 2, 3) });
+    },
+  );
 
-  it('is no damage if the very first batch was torn', async () => {
+  it('is no damage if the very first batch was torn', { tags: 'slow' }, async () => {
     const disk = await storedLog(1);
     unwrite(disk, 1, segmentHeaderBytes + 512);
     await cutPowerAtEachCall({ disk, check: hasEntries() });
   });
 
-  it('is no damage if the previous opening was killed while it removed a segment', async () => {
+  it('is no damage if the previous opening was killed while it removed a segment', { tags: 'slow' }, async () => {
     const disk = await storedLog(4);
     unwrite(disk, 2, 0);
     await cutPowerAtEachCall({
@@ -56,7 +60,7 @@ describe('a power cut at any call of an opening', () => {
     });
   });
 
-  it('leaves the snapshot from a peer, whose reset it finishes', async () => {
+  it('leaves the snapshot from a peer, whose reset it finishes', { tags: 'slow' }, async () => {
     const disk = await storedLog(2, async (store) => {
       await saveSnapshot(store, 1);
       await saveSnapshot(store, 9, 2);
@@ -71,7 +75,9 @@ describe('a power cut at any call of an opening', () => {
     expect(snapshotsOn(disk)).toEqual([snapshotName(9, 2)]);
   });
 
-  it('leaves no unfinished file, and no damaged or third snapshot, once it has resolved', async () => {
+  it('leaves no unfinished file, and no damaged or third snapshot, once it has resolved', {
+    tags: 'slow',
+  }, async () => {
     const disk = await storedLog(5);
     const saved = new Map<string, Uint8Array>([['snapshot.tmp', Uint8Array.of(1)]]);
     await changeStore(disk, async (store) => {
@@ -94,7 +100,7 @@ describe('a power cut at any call of an opening', () => {
   it.for([
     ['the header of a segment', 'read', segmentName(2)],
     ['the reset', 'write', segmentName(2)],
-  ] as const)('that fails at %s loses nothing', async ([, kind, name]) => {
+  ] as const)('that fails at %s loses nothing', { tags: 'slow' }, async ([, kind, name]) => {
     await cutPowerAtEachCall({
       disk: await storedLog(1, (store) => saveSnapshot(store, 9, 2)),
       before: (disk) =>
@@ -116,7 +122,7 @@ describe('a power cut at any call of a wipe', () => {
     };
   }
 
-  it.for([false, true])('leaves everything or nothing (keeps owner: %s)', async (keepsOwner) => {
+  it.for([false, true])('leaves everything or nothing (keeps owner: %s)', { tags: 'slow' }, async (keepsOwner) => {
     const disk = await storedLog(2);
     await cutPowerAtEachCall({ disk, work: (store) => store.wipe({ keepsOwner }), check: isWholeOrEmpty(keepsOwner) });
   });
@@ -138,7 +144,7 @@ describe('a power cut at any call of a salvage', () => {
   it.for([
     ['the log', segmentName(2), segmentHeaderBytes + 100, [1, 2, 3]],
     ['a snapshot from a peer', snapshotName(9, 2), 40, [1, 2, 3, 4, 5]],
-  ] as const)('of %s leaves the damage, or the salvaged log', async ([, file, offset, intact]) => {
+  ] as const)('of %s leaves the damage, or the salvaged log', { tags: 'slow' }, async ([, file, offset, intact]) => {
     const disk = await storedLog(5, async (store) => {
       if (file.startsWith('snapshot')) await saveSnapshot(store, 9, 2);
     });
@@ -174,7 +180,7 @@ describe('a power cut at any call of a salvage', () => {
 });
 
 describe('a power cut at any call of a snapshot', () => {
-  it('leaves the previous one, or the new one with its history', async () => {
+  it('leaves the previous one, or the new one with its history', { tags: 'slow' }, async () => {
     const disk = await storedLog(3, async (store) => {
       await saveSnapshot(store, 1);
       await saveSnapshot(store, 2);
@@ -223,7 +229,9 @@ describe('a power cut at any call of a copy', () => {
     return names;
   }
 
-  it('leaves only complete copies: the oldest automatic one, and the previous or the new one', async () => {
+  it('leaves only complete copies: the oldest automatic one, and the previous or the new one', {
+    tags: 'slow',
+  }, async () => {
     const disk = await storedLog(1);
     await changeStore(disk, async (store) => {
       for (const term of [1, 2]) {

@@ -257,7 +257,7 @@ describe('a failed sync', () => {
   });
 });
 
-it('a power cut during a write that is larger than a segment is no damage', async () => {
+it('a power cut during a write that is larger than a segment is no damage', { tags: 'slow' }, async () => {
   const lengths = new Set<number>();
   for (let turns = 0; turns < 120; turns++) {
     const { disk, store } = await smallStore();

@@ -85,7 +85,7 @@ describe('verifySignature', () => {
       expect(await scheme.verify(rsaKey, textBytes, signature)).toBe(false);
   });
 
-  it('answers false, and never throws, whatever it is given', async () => {
+  it('answers false, and never throws, whatever it is given', { tags: 'slow' }, async () => {
     const { privateKeyPem, publicKey } = await node.ed25519Scheme.generate(new Uint8Array(32));
     const pem = publicKeyToPem(publicKey);
     const signature = await node.ed25519Scheme.sign(privateKeyPem, textBytes);

@@ -361,7 +361,7 @@ describe('for any separate instances', () => {
   const check = (holds: (instances: readonly InstanceSituation[]) => void) =>
     fc.assert(fc.property(separateInstances, holds), { seed: 1, numRuns: 300 });
 
-  it('all servers give the same steps', () => {
+  it('all servers give the same steps', { tags: 'slow' }, () => {
     check((instances) => {
       // Only a server without a leader knows whether it needs a recovery. The others advise waiting for it.
       const [first, ...more] = viewsOf(instances).map((steps) =>

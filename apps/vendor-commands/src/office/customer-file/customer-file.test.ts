@@ -141,7 +141,7 @@ it('exports names as text', () => {
   expect(writeCustomers([{ ...row, line: 2, licensee: '=1+1' }])).toContain(`\r\n'007,'=1+1,`);
 });
 
-it('reads back any export', () => {
+it('reads back any export', { tags: 'slow' }, () => {
   const names = fc.string({ unit: fc.constantFrom(...`aö07,;|"'=@-+.`), minLength: 1 });
   const readsBack = (licensee: string) => {
     const rows = [{ ...row, line: 2, licensee, until: null, subscription: 'sub_1', hasServers: true }];

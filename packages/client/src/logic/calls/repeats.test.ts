@@ -272,7 +272,9 @@ describe('exactly once', () => {
     expect(client.failure(call)).toMatchObject({ code: 'BUSY' });
   });
 
-  test('a client without a session quotes a busy server in each failure, and does not blame the network', () => {
+  test('a client without a session quotes a busy server in each failure, and does not blame the network', {
+    tags: 'slow',
+  }, () => {
     const world = serving();
     const client = world.client();
     world.triad.refuseWith = 'BUSY';

@@ -77,7 +77,7 @@ test('an activation is saved where 0.6.0 does not look, refreshed, and removed w
   expect(service.bodies).toHaveLength(2);
 });
 
-test('a replaced key is the problem of its activation, until the new one is typed', async () => {
+test('a replaced key is the problem of its activation, until the new one is typed', { tags: 'slow' }, async () => {
   const { open, service } = await desk();
   await using client = open();
   await client.activate('OLD');
@@ -104,7 +104,7 @@ test('only one of the processes that claim a request simultaneously gets it', as
   expect((await Promise.all([claim(), claim()])).filter(Boolean)).toHaveLength(1);
 });
 
-test("a user's processes share one pause between the refreshes of an outdated record", async () => {
+test("a user's processes share one pause between the refreshes of an outdated record", { tags: 'slow' }, async () => {
   const { service, open, activation, directory } = await desk();
   await using client = open();
   await client.activate('KEY');

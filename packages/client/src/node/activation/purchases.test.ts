@@ -103,7 +103,7 @@ test("a checkout that is cancelled on its way through the sources rejects with t
   expect(debug).toHaveBeenCalledWith('checkout failed', expect.objectContaining({ reason: reason.message }));
 });
 
-test('a denial fetches a feature that was just bought, which ends the pause', async () => {
+test('a denial fetches a feature that was just bought, which ends the pause', { tags: 'slow' }, async () => {
   const { service, attempt, endPause, use } = await desktop();
   expect(await use('merge')).toBe('UNKNOWN_FEATURE');
   service.bought.push('merge');

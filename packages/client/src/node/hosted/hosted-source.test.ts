@@ -255,7 +255,7 @@ test('refused calls ask the service at most once in the first pause, apart from 
 test.each([
   ['SALE_ENDED', 'have ended'],
   ['NEEDS_CLERK', 'are paused'],
-])('a call that is refused during the pause of an outage learns of %s', async (code, text) => {
+])('a call that is refused during the pause of an outage learns of %s', { tags: 'slow' }, async (code, text) => {
   const setUp = await hosted();
   const { checkout, vendor, key, record, runtime } = setUp;
   key.record = { ...record, addresses: ['mem://gone:1'] };

@@ -158,7 +158,7 @@ describe('the clock of a triad', () => {
     expect(a?.logger.lines).toEqual([]);
   });
 
-  it('leaps only after ten minutes of agreement', async () => {
+  it('leaps only after ten minutes of agreement', { tags: 'slow' }, async () => {
     const triad = await makeTriad({ everyMs: 10_000 });
     await triad.run(1_000);
     triad.apply(0);

@@ -102,6 +102,7 @@ describe('two processes of one server, each linked to another peer', () => {
 
   it.each(['at itself', 'at another server'])(
     'the one that an operator names (%s) continues; the other gets no link',
+    { tags: 'slow' },
     async (where) => {
       const detectors = new Detectors();
       const { a, b, c, clone } = await detectors.startClones();
@@ -138,7 +139,7 @@ describe('two processes of one server, each linked to another peer', () => {
 });
 
 describe('a server that is restarted', () => {
-  it('is not a duplicate, however its old process was seen to end', async () => {
+  it('is not a duplicate, however its old process was seen to end', { tags: 'slow' }, async () => {
     for (const seenAs of ['reset', 'silence'] as const) {
       const detectors = new Detectors();
       const [a, b] = [await detectors.start('a'), await detectors.start('b')];

@@ -142,7 +142,7 @@ it('compares over the network, and both sides see the offer of the other', async
   expect([...seen]).toEqual([`b sees "none" of ${'a'.repeat(22)}`, `a sees "unknown" of ${'b'.repeat(22)}`]);
 });
 
-it('drops an answer that exceeds the limit of a meeting', async () => {
+it('drops an answer that exceeds the limit of a meeting', { tags: 'slow' }, async () => {
   const { world, a, b } = await meeting();
   const units = Array.from({ length: peerLimits.meetingBytesMax / 8 }, (): [string, number] => ['request', 1]);
   b.comparisons.requestsOf = async () => ({ units, withoutId: 0, next: null });

@@ -125,7 +125,7 @@ it('lists fewer grants if their names are long, and counts all', { tags: 'slow' 
   expect(charsOf(report.grants)).toBeLessThanOrEqual(statusLimits.grantCharsMax + 2);
 });
 
-it('flags pools that exceed a report, and keeps their totals right', { tags: 'long' }, async () => {
+it('flags pools that exceed a report, and keeps their totals right', { tags: 'slow' }, async () => {
   const longName = (text: string): string => text.padEnd(64, 'x');
   const packages = times(
     12,

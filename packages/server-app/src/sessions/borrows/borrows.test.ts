@@ -56,7 +56,7 @@ describe('a borrow', () => {
     expect({ vendorData }).toEqual(data);
   });
 
-  it('is not signed by a server that the license no longer lists', async () => {
+  it('is not signed by a server that the license no longer lists', { tags: 'slow' }, async () => {
     const { triad } = await start({ servers: 3 });
     await triad.admin({ verb: 'transfer', to: 'tertiary' });
     await triad.serving();
@@ -158,7 +158,7 @@ describe('a token that is presented after a recovery', () => {
     expect(await present(token)).toMatchObject(answer);
   });
 
-  it('is refused if it is malformed, was modified, or comes from another triad', async () => {
+  it('is refused if it is malformed, was modified, or comes from another triad', { tags: 'slow' }, async () => {
     const token = await lostToken();
     const other = await keyPair(99);
     const license = await signLicense({

@@ -86,7 +86,7 @@ describe('a freed seat', () => {
     expect([bob, cy].map(({ link }) => link.pushed('granted').length)).toEqual([1, 1]);
   });
 
-  it('is assigned again after a failure', async () => {
+  it('is assigned again after a failure', { tags: 'slow' }, async () => {
     const { triad, ann, grant, holders } = await queued();
     const stopFailing = triad.log.fail('assign');
     await ann.checkin(grant);
@@ -97,7 +97,7 @@ describe('a freed seat', () => {
     expect(await holders()).toEqual(['bob']);
   });
 
-  it('is not assigned by the retry of a term that has ended', async () => {
+  it('is not assigned by the retry of a term that has ended', { tags: 'slow' }, async () => {
     const { triad, ann, grant, holders } = await queued();
     const stopFailing = triad.log.fail('assign');
     await ann.checkin(grant);
@@ -109,7 +109,7 @@ describe('a freed seat', () => {
     expect(await holders()).toEqual([]);
   });
 
-  it('is not assigned to a client that has not verified the signer of the license', async () => {
+  it('is not assigned to a client that has not verified the signer of the license', { tags: 'slow' }, async () => {
     const { triad, bob, holders } = await queued();
     await triad.reload({ features: [{ name: 'cad', count: 2 }], signer: 'second' });
     expect(await holders()).toEqual(['ann']);
@@ -141,14 +141,14 @@ describe('a new checkout', () => {
     expect(await di.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('gets the seat once several checkouts that might have been queued are answered', async () => {
+  it('gets the seat once several checkouts that might have been queued are answered', { tags: 'slow' }, async () => {
     const { triad, ann, di } = await abandoned();
     for (const count of [2, 3]) ann.sendCheckout({ count, waitMs });
     await triad.pass();
     expect(await di.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('does not overtake a client whose resume is in flight', async () => {
+  it('does not overtake a client whose resume is in flight', { tags: 'slow' }, async () => {
     const { triad, bob, di, holders } = await abandoned();
     bob.sendResume(await triad.connect());
     di.sendCheckout();
@@ -194,7 +194,7 @@ describe('a new leader', () => {
     return parts;
   }
 
-  it('serves the head of a queue as soon as it has resumed, whoever resumes first', async () => {
+  it('serves the head of a queue as soon as it has resumed, whoever resumes first', { tags: 'slow' }, async () => {
     const { bob, cy, holders } = await freedInNewTerm();
     await cy.resume();
     expect(await holders()).toEqual([]);
@@ -209,7 +209,7 @@ describe('a new leader', () => {
     expect(await holders()).toEqual(['cy']);
   });
 
-  it('lets no new checkout overtake the queue during that second', async () => {
+  it('lets no new checkout overtake the queue during that second', { tags: 'slow' }, async () => {
     const { triad } = await freedInNewTerm();
     expect(await (await triad.client('di')).checkout()).toMatchObject({ denial: { code: 'NO_SEATS' } });
     await triad.pass(headMs);
@@ -217,7 +217,7 @@ describe('a new leader', () => {
   });
 });
 
-it('serves a queued checkout for which the rules of a new ledger version have a seat', async () => {
+it('serves a queued checkout for which the rules of a new ledger version have a seat', { tags: 'slow' }, async () => {
   // Until version 14, each of these reservations keeps the only seat from the other.
   const ledgerVersions = { min: 1, max: 13 };
   const triad = await TestTriad.start({

@@ -141,7 +141,7 @@ describe('a client that goes away', () => {
 });
 
 describe('a welcome', () => {
-  it('names the leader and all addresses, and says when to try another server', async () => {
+  it('names the leader and all addresses, and says when to try another server', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const link = await cluster.link(cluster.server(3), { hello: false });
     expect(await link.hello()).toMatchObject({
@@ -169,7 +169,9 @@ describe('a welcome', () => {
     expect(waitedMs).toBeLessThan(64_000);
   });
 
-  it('leaves the license out for a client that has verified it, and a standby names the leader immediately', async () => {
+  it('leaves the license out for a client that has verified it, and a standby names the leader immediately', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const standby = cluster.server(2);
     const link = await cluster.link(standby, { hello: false });

@@ -142,16 +142,20 @@ describe('a held upgrade', () => {
   });
 });
 
-it.for(['own', 'shared'] as const)('a new triad starts at the newest version despite a hold (%s log)', async (log) => {
-  const cluster = await Cluster.make({ log });
-  for (const server of cluster.servers) server.holdsUpgrade = true;
-  const leader = await cluster.startAll();
-  await cluster.run(500);
-  expect(versionsIn(cluster)).toEqual([newest, newest, newest]);
-  const report = await cluster.status(leader);
-  expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, true, true]);
-  expect(report.noticeDetails, 'no newer version is held back').toEqual([]);
-});
+it.for(['own', 'shared'] as const)(
+  'a new triad starts at the newest version despite a hold (%s log)',
+  { tags: 'slow' },
+  async (log) => {
+    const cluster = await Cluster.make({ log });
+    for (const server of cluster.servers) server.holdsUpgrade = true;
+    const leader = await cluster.startAll();
+    await cluster.run(500);
+    expect(versionsIn(cluster)).toEqual([newest, newest, newest]);
+    const report = await cluster.status(leader);
+    expect(report.servers.map(({ holdsUpgrade }) => holdsUpgrade)).toEqual([true, true, true]);
+    expect(report.noticeDetails, 'no newer version is held back').toEqual([]);
+  },
+);
 
 it.for([1, 2])(
   'so does a triad that forms without its third server, if server %i has the hold',

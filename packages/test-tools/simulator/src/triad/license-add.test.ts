@@ -23,7 +23,7 @@ async function start(log: 'own' | 'shared' = 'own') {
 }
 
 describe.each(['own', 'shared'] as const)('with the %s log', (log) => {
-  it('administrators who add simultaneously through different servers lose nothing', async () => {
+  it('administrators who add simultaneously through different servers lose nothing', { tags: 'slow' }, async () => {
     const { cluster, sign, inForce } = await start(log);
     const administrators = [];
     for (const server of cluster.servers)

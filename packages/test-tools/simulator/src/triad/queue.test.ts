@@ -141,7 +141,7 @@ describe('a queue', () => {
     expect(leader.server.inspect().ledger.summary().queued).toBe(0);
   });
 
-  it('notifies queued clients when a reload removes their feature', async () => {
+  it('notifies queued clients when a reload removes their feature', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b] = (await sessions(cluster, leader, 2)) as [ScriptedSession, ScriptedSession];
@@ -155,7 +155,7 @@ describe('a queue', () => {
     expect(await a.link.next('ending', { from: 0 })).toMatchObject({ grants: [{ reason: 'removed' }] });
   });
 
-  it('frees a cancelled queue entry, and reports if the seat was granted meanwhile', async () => {
+  it('frees a cancelled queue entry, and reports if the seat was granted meanwhile', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b] = (await sessions(cluster, leader, 2)) as [ScriptedSession, ScriptedSession];
@@ -276,7 +276,7 @@ describe('in a new term', () => {
     expect(holders.map(({ session }) => session)).toEqual([a!.id, next!.id]);
   });
 
-  it('the order of a queue is kept, whoever resumes first', async () => {
+  it('the order of a queue is kept, whoever resumes first', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one, failback: 'sticky' });
     const first = await cluster.leader();
     const [a, b, c] = (await sessions(cluster, first, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];

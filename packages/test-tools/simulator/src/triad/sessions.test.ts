@@ -31,7 +31,7 @@ describe('a repeated request', () => {
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ epoch: 2 });
   });
 
-  it('restarts its hold', async () => {
+  it('restarts its hold', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const session = await cluster.session(leader);
@@ -45,7 +45,7 @@ describe('a repeated request', () => {
     expect(inUse(leader)).toBe(0);
   });
 
-  it('of a later sequence number follows a resume, and is answered as before', async () => {
+  it('of a later sequence number follows a resume, and is answered as before', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const session = await cluster.session(await cluster.leader());
     await session.hold();
@@ -72,7 +72,9 @@ describe('a repeated request', () => {
     expect(leader.server.inspect().ledger.grant(second.id)).toBeDefined();
   });
 
-  it('is answered ENDED with the reason if its grant has ended, never with the old "granted"', async () => {
+  it('is answered ENDED with the reason if its grant has ended, never with the old "granted"', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({
       features: [
         { name: 'compare', version: '12.0', count: 3, leaseSeconds: 10 },
@@ -169,7 +171,9 @@ describe('a connection', () => {
 });
 
 describe('a revoked grant', () => {
-  it('is ending: it counts until the client has acknowledged, and every heartbeat names it', async () => {
+  it('is ending: it counts until the client has acknowledged, and every heartbeat names it', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const session = await cluster.session(leader);
@@ -192,7 +196,9 @@ describe('a revoked grant', () => {
     expect(await session.link.next('heartbeatAnswer')).toMatchObject({ ending: [] });
   });
 
-  it('is settled when its hold has passed without an acknowledgement, although the session lives on', async () => {
+  it('is settled when its hold has passed without an acknowledgement, although the session lives on', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const session = await cluster.session(leader);
@@ -238,7 +244,9 @@ describe('a feature with reclaim "disconnect"', () => {
     { name: 'build', version: '12.0', count: 3, leaseSeconds: 10 },
   ];
 
-  it('is released immediately when the leader sees an orderly close; other features are kept', async () => {
+  it('is released immediately when the leader sees an orderly close; other features are kept', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const session = await cluster.session(leader);
@@ -268,7 +276,7 @@ describe('a feature with reclaim "disconnect"', () => {
     expect(leader.server.inspect().ledger.summary().sessions).toBe(2);
   });
 
-  it('is kept for its hold after a reset, and after a change of leader', async () => {
+  it('is kept for its hold after a reset, and after a change of leader', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const [reset, moved] = [await cluster.session(leader), await cluster.session(leader)];
@@ -286,7 +294,7 @@ describe('a feature with reclaim "disconnect"', () => {
     expect(inUse(next)).toBe(2);
   });
 
-  it('is kept where the server closes the connection', async () => {
+  it('is kept where the server closes the connection', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const session = await cluster.session(leader);

@@ -84,7 +84,7 @@ describe('a shared log that was restored from a backup', () => {
     }
   });
 
-  it('is recovered only once if its time is hours behind', async () => {
+  it('is recovered only once if its time is hours behind', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ log: 'shared', features, settings });
     const restore = cluster.service.backUp();
     for (const { runtime } of cluster.servers) runtime.pause();
@@ -99,7 +99,7 @@ describe('a shared log that was restored from a backup', () => {
     expect(await checkout(cluster)).toBe('granted');
   });
 
-  it('is recovered if all servers restart in turn before any of them leads', async () => {
+  it('is recovered if all servers restart in turn before any of them leads', { tags: 'slow' }, async () => {
     const cluster = await restored();
     for (const rank of [3, 2, 1]) {
       await restart(cluster, rank);
@@ -110,14 +110,14 @@ describe('a shared log that was restored from a backup', () => {
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
   });
 
-  it('is recovered by its usage files if all servers restart together', async () => {
+  it('is recovered by its usage files if all servers restart together', { tags: 'slow' }, async () => {
     const cluster = await restored();
     for (const server of cluster.servers) server.kill({ lose: 'nothing' });
     await cluster.during(Promise.all(cluster.servers.map((server) => server.start({ isNew: false }))));
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
   });
 
-  it('is recovered before a grant even if the log has grown past the lost record', async () => {
+  it('is recovered before a grant even if the log has grown past the lost record', { tags: 'slow' }, async () => {
     const cluster = await restored();
     const others = cluster.servers.slice(1);
     for (const { runtime } of others) runtime.pause();
@@ -129,7 +129,7 @@ describe('a shared log that was restored from a backup', () => {
     expect(await checkout(cluster)).toBe('NOT_OPEN_YET');
   });
 
-  it('needs `lic recover` also beside a server that is cut off', async () => {
+  it('needs `lic recover` also beside a server that is cut off', { tags: 'slow' }, async () => {
     const cluster = await restored();
     cluster.service.cutOff(cluster.server(3).name);
     await restart(cluster, 3);
@@ -140,20 +140,26 @@ describe('a shared log that was restored from a backup', () => {
   it.each([
     [3_000, 'NOT_OPEN_YET'],
     [8_000, 'granted'],
-  ])('is recovered when peers answer after %i ms, and the first checkout gets %s', async (silentMs, outcome) => {
-    const cluster = await restored();
-    for (const { runtime } of cluster.servers.slice(1)) {
-      runtime.pause();
-      cluster.world.schedule(silentMs, () => runtime.resume());
-    }
-    await restart(cluster, 1);
-    expect(await checkout(cluster)).toBe(outcome);
-    await cluster.until('the recovery', () => recoveredAtMs(cluster.server(1)) !== null);
-  });
+  ])(
+    'is recovered when peers answer after %i ms, and the first checkout gets %s',
+    { tags: 'slow' },
+    async (silentMs, outcome) => {
+      const cluster = await restored();
+      for (const { runtime } of cluster.servers.slice(1)) {
+        runtime.pause();
+        cluster.world.schedule(silentMs, () => runtime.resume());
+      }
+      await restart(cluster, 1);
+      expect(await checkout(cluster)).toBe(outcome);
+      await cluster.until('the recovery', () => recoveredAtMs(cluster.server(1)) !== null);
+    },
+  );
 });
 
 describe('an intact shared log', () => {
-  it('serves only after the wait for peers that refuse connections, since a firewall may do that', async () => {
+  it('serves only after the wait for peers that refuse connections, since a firewall may do that', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ log: 'shared', features });
     for (const server of cluster.servers) server.kill();
     await cluster.run(10_000);
@@ -163,7 +169,9 @@ describe('an intact shared log', () => {
     expect(cluster.world.nowMs - startMs).toBeGreaterThanOrEqual(4_000);
   });
 
-  it('is not recovered beside a server that lags, and a failover waits for no silent peer', async () => {
+  it('is not recovered beside a server that lags, and a failover waits for no silent peer', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ log: 'shared', features });
     cluster.service.cutOff(cluster.server(3).name);
     expect(await checkout(cluster)).toBe('granted');
@@ -178,7 +186,9 @@ describe('an intact shared log', () => {
     expect(recoveredAtMs(next)).toBeNull();
   });
 
-  it("that is unreachable shows the engine's reason, and nobody is told to start a server", async () => {
+  it("that is unreachable shows the engine's reason, and nobody is told to start a server", {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ log: 'shared', features });
     for (const { name } of cluster.servers) cluster.service.cutOff(name);
     await cluster.run(5_000);

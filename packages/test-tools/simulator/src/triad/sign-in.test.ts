@@ -133,7 +133,7 @@ it("limits the sign-ins of an address, but not another address's", async () => {
   expect(await ask(await cluster.link(leader), request)).toMatchObject(answered);
 });
 
-it('sign-ins and the role helpdesk wait until all servers know them', async () => {
+it('sign-ins and the role helpdesk wait until all servers know them', { tags: 'slow' }, async () => {
   const cluster = await Cluster.make({ signIn });
   cluster.server(3).ledgerVersions = { min: 1, max: signInsVersion - 1 };
   const leader = await cluster.startAll();

@@ -28,7 +28,7 @@ describe('what a customer may ask', () => {
     expect([...customerVerbs, ...Object.values(withheldVerbs).flat()].sort()).toEqual(all.sort());
   });
 
-  it("shows no feature for a cancellation's file", async () => {
+  it("shows no feature for a cancellation's file", { tags: 'slow' }, async () => {
     const customer = await awake(seats(5));
     await customer.administrator();
     const file = await customer.sell([{ name: 'cancelled', version: '0', count: 1, expiresAt: '2020-01-01' }]);
@@ -209,7 +209,7 @@ describe('a change of the license', () => {
     expect(customer.world.nowMs).toBe(startedMs);
   });
 
-  it("is active before the first checkout after a sleep, also with a new server's key", async () => {
+  it("is active before the first checkout after a sleep, also with a new server's key", { tags: 'slow' }, async () => {
     const customer = await awake(seats(5));
     await customer.sleep();
     await customer.pass(hourMs);

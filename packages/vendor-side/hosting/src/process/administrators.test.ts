@@ -91,7 +91,9 @@ it('lets a stranger wake nothing, store nothing, and cause one pull in ten secon
   expect(hosting.customersInMemory).toBe(0);
 });
 
-it('admits the administrator of a customer who was never served, and wakes for no replaced secret', async () => {
+it('admits the administrator of a customer who was never served, and wakes for no replaced secret', {
+  tags: 'slow',
+}, async () => {
   const { world, seen, enter, replaceSecret } = await setUp();
   expect(await enter(secrets.first)).toBe('admin');
   await world.pass(hostingLimits.pullEveryMs);
@@ -204,7 +206,9 @@ it('reports the valid personal keys with the closing of a server', { tags: 'slow
   expect(seen.pulls.find(({ closedFor }) => closedFor === 'move-1')?.validKeys).toEqual([key.slice(-12)]);
 });
 
-it('sends figures with the pulls of a server that is awake, and before a sleep only if they have changed', async () => {
+it('sends figures with the pulls of a server that is awake, and before a sleep only if they have changed', {
+  tags: 'slow',
+}, async () => {
   const { world, hosting, seen, enter } = await setUp();
   const sent = () => seen.pulls.splice(0).flatMap(({ figures }) => figures?.features ?? []);
   await enter(secrets.first);

@@ -145,7 +145,9 @@ it('lets the server sleep while somebody guesses', async () => {
   expect(await metric('awake_customers')).toBe(0);
 });
 
-it('keeps the server awake for a stream, ends the stream in time, and then forgets the customer', async () => {
+it('keeps the server awake for a stream, ends the stream in time, and then forgets the customer', {
+  tags: 'slow',
+}, async () => {
   const { world, hosting, enter, metric } = await setUp();
   const streamedMs = await stream(world, await enter(adminSecret));
   expect(streamedMs).toBeGreaterThanOrEqual(hostingLimits.consoles.streamMsMax);
@@ -252,7 +254,7 @@ describe('a lapsed customer', { tags: 'slow' }, () => {
   });
 });
 
-it("applies the customer's verbs and limits", async () => {
+it("applies the customer's verbs and limits", { tags: 'slow' }, async () => {
   const { world, enter } = await setUp();
   const access = await enter(adminSecret);
   await expect(world.until(access.run({ verb: 'backup' }))).rejects.toMatchObject({

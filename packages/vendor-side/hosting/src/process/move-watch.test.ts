@@ -120,7 +120,9 @@ describe('a customer who moves out', () => {
   });
 });
 
-it('reports a closed server only once another process on the storage can no longer confirm a heartbeat', async () => {
+it('reports a closed server only once another process on the storage can no longer confirm a heartbeat', {
+  tags: 'slow',
+}, async () => {
   const customer = new TestCustomer();
   const database = new MemoryDatabase(customer.world);
   customer.identity = await hostedIdentityOf(secretOf(1), labelOf(1));

@@ -84,7 +84,7 @@ it('reads addresses, tokens and the vendor key from a directory, ignoring the en
   expect(one).toMatchObject([{ token: 'token-of-s2' }]);
 });
 
-it('says what is wrong with a directory, a token file, a certificate file', async () => {
+it('says what is wrong with a directory, a token file, a certificate file', { tags: 'slow' }, async () => {
   await using temporary = await TemporaryDirectory.make();
   await writeFile(temporary.at('empty'), '\n');
   await expect(resolveServers({ dir: temporary.path })).rejects.toThrow(/not a triad or server directory.*--servers/);
@@ -98,7 +98,7 @@ it('says what is wrong with a directory, a token file, a certificate file', asyn
   });
 });
 
-it('takes LIC_ADMIN_TOKEN, and says where servers are not verified', async () => {
+it('takes LIC_ADMIN_TOKEN, and says where servers are not verified', { tags: 'slow' }, async () => {
   vi.stubEnv('LIC_ADMIN_TOKEN', 'mine');
   expect((await resolveServers({})).map(({ token }) => token)).toEqual(['mine', 'mine', 'mine']);
   const { value, stderr } = await printedBy(() => resolveAccess({}));

@@ -119,7 +119,7 @@ describe('lic init', () => {
     expect(stderr).toContain("can't be accepted:\n    lic: missing");
   });
 
-  it('says that a license without servers needs none', async () => {
+  it('says that a license without servers needs none', { tags: 'slow' }, async () => {
     const terms = { vendor: 'acme', licensee: 'T', servers: [], features: [{ name: 'a', version: '1', count: 1 }] };
     const [source, trial] = [site.folder.at('trial.json'), site.folder.at('trial.lic')];
     await writeFile(source, JSON.stringify(terms));
