@@ -22,7 +22,6 @@ const endToEnd = [
   'labs/fault-lab/**',
   'labs/support/**',
 ];
-const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
 /**
  * These run dozens of processes at a time. Beside them another test would get a tenth of a CPU, and its servers would
@@ -40,12 +39,25 @@ const installations = [
   'tooling/release/nuget.long.test.ts',
 ];
 
+/**
+ * These start `flock` for each change of an office's directory. The cost of a fork grows with the memory of the process,
+ * so they get workers that no other test has filled.
+ */
+const offices = [
+  'packages/vendor-side/vendor-office/**',
+  'examples/shop/**',
+  'apps/vendor-commands/**',
+  'apps/command/src/tests/vendor-commands/**',
+];
+
 /** These run servers under a measured load, so no other test may run at the same time. */
 const floods = [
   'labs/e2e/src/flood.long.test.ts',
   'labs/bench/src/flood/all-kinds.long.test.ts',
   'labs/e2e/src/operations/sizing.long.test.ts',
 ];
+
+const testsIn = (directories: readonly string[]): string[] => directories.map((glob) => `${glob}/*.test.ts`);
 
 /** The global setup hides them from all other tests. */
 const { NODE_EXTRA_CA_CERTS } = process.env;
@@ -131,8 +143,9 @@ export default defineConfig({
       : [
           group('conformance', 0, workers, conformance, []),
           group('installations', 1, workers, installations, floods, registryCertificates),
-          group('end-to-end', 1, workers, endToEndFiles, [...conformance, ...installations, ...floods]),
-          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
+          group('end-to-end', 1, workers, testsIn(endToEnd), [...conformance, ...installations, ...floods]),
+          group('offices', 1, workers, testsIn(offices), []),
+          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...offices, ...floods]),
           group('floods', 2, 1, floods, []),
         ],
     coverage: { provider: 'v8', include: ['packages/**/src/**', 'apps/*/src/**'], exclude: testFileGlobs },

@@ -116,7 +116,7 @@ export const longRun = {
       return longProjects('installations')(env);
     },
     'end-to-end': longProjects('conformance', 'end-to-end'),
-    searches: longProjects('unit'),
+    searches: longProjects('offices', 'unit'),
     floods: longProjects('floods'),
     // CI runs the slow tests only on the newest Node.
     short: () => runVitest([]),
