@@ -29,7 +29,12 @@ const run = (command: string, ...args: string[]): string =>
     maxBuffer: 2 ** 26,
   });
 
-const plan = run(join(root, 'node_modules/.bin/turbo'), 'run', 'test', '--dry=json');
+const turnsCacheOn = (path: string): boolean => /"cache":\s*true/.test(readFileSync(join(root, path), 'utf8'));
+// Hashing the inputs of all packages would take several times as long.
+const filters = sourceFiles(/\/turbo\.json$/)
+  .filter(turnsCacheOn)
+  .map((path) => `--filter=./${dirname(path)}`);
+const plan = run(join(root, 'node_modules/.bin/turbo'), 'run', 'test', '--dry=json', ...filters);
 const { tasks } = JSON.parse(plan) as { readonly tasks: readonly Task[] };
 const cached = tasks.filter(({ task, resolvedTaskDefinition }) => task === 'test' && resolvedTaskDefinition.cache);
 const files = sourceFiles();
@@ -41,6 +46,11 @@ function hashedWith(task: Task): readonly Task[] {
     for (const other of tasks) if (dependencies.includes(other.taskId)) found.add(other);
   return [...found];
 }
+
+test('tests are cached only where a package asks for it', () => {
+  expect(readFileSync(join(root, 'turbo.json'), 'utf8')).toMatch(/"test": \{\s*"cache": false/);
+  expect(turnsCacheOn('turbo.json')).toBe(false);
+});
 
 test('the tests of the pure packages are cached', () => {
   expect(cached.map((task) => task.package)).toEqual(expect.arrayContaining(['@lic/core', '@lic/server-app']));

@@ -28,9 +28,11 @@ function makeClients(triad: TriadUnderTest, clientCount: number): readonly Clien
 const faults = 'kill -9, the loss of two servers and a full restart';
 const timeout = 240_000;
 
-it(`holds 10 seats through ${faults}, and exits with its parent`, { tags: 'guarantee', timeout }, async () => {
-  await expectSeatsHeld(2, { holdMs: 200 });
-});
+// `npm run test:ci` takes the same steps with the 200 seats below.
+if (process.env.LIC_ALL_FILES !== '1')
+  it(`holds 10 seats through ${faults}, and exits with its parent`, { tags: 'guarantee', timeout }, async () => {
+    await expectSeatsHeld(2, { holdMs: 200 });
+  });
 
 it(`holds 200 seats of busy clients through ${faults}`, { tags: 'slow', timeout }, async () => {
   await expectSeatsHeld(40);

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectTo, createClient } from '@lic/client';
+import { lic } from '@lic/command/src/testing/lic.ts';
 import { HostingVendor } from '@lic/support/hosting-vendor';
-import { runLic } from '@lic/support/run-lic';
 import { tls } from '@lic/transport-tcp';
 import { labelOfAccessId } from '@lic/vendor/internal/hosting';
 import { expect, it } from 'vitest';
@@ -29,7 +29,7 @@ async function addCustomer(vendor: HostingVendor, name: string) {
 it('the vendor backs up the directory, recovers one customer, reads the time, closes a pool, and serves the backup', async () => {
   await using vendor = await HostingVendor.start([{ name: 'compare', version: '1' }]);
   const hosting = async (...args: readonly string[]) => {
-    const { code, stdout, stderr } = await runLic(['hosting', ...args, '--data', vendor.data, '--json']);
+    const { code, stdout, stderr } = await lic('hosting', ...args, '--data', vendor.data, '--json');
     expect(code, stdout + stderr).toBe(0);
     return JSON.parse(stdout);
   };
@@ -37,7 +37,7 @@ it('the vendor backs up the directory, recovers one customer, reads the time, cl
   const healthy = await addCustomer(vendor, 'healthy');
   await Promise.all([damaged.useSeat('annabel'), healthy.useSeat('bob')]);
   const backup = vendor.directory.at('backup');
-  const copied = await runLic(['hosting', 'copy', vendor.data, backup, '--json']);
+  const copied = await lic('hosting', 'copy', vendor.data, backup, '--json');
   expect(JSON.parse(copied.stdout)).toMatchObject({ ok: true, customers: 2, damaged: [], isRestore: true });
 
   // A server reads its log only when it starts.

@@ -1,11 +1,12 @@
 // Groups from a real OpenLDAP server, as an administrator meets them.
+
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
+import { lic as inProcess } from '@lic/command/src/testing/lic.ts';
 import { readBackup } from '@lic/server/src/backup/read-backup.ts';
 import { needsChromium } from '@lic/support/chromium';
 import { slowProfileSetting } from '@lic/support/patient-profile';
-import { runLic } from '@lic/support/run-lic';
 import { type Slapd, slapdBase, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { sleep, until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -39,7 +40,7 @@ async function checkOutDuring(client: Client, work: Promise<unknown>): Promise<v
 describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
   let slapd: Slapd;
   let site: Site;
-  const lic = (line: string) => runLic([...line.split(' '), '--dir', site.triad.triadPath]);
+  const lic = (line: string) => inProcess(...line.split(' '), '--dir', site.triad.triadPath);
   const apply = async (text: string) => {
     const path = join(site.triad.directory, 'policy.yaml');
     await writeFile(path, text);
@@ -110,7 +111,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     const reread = async (directory: object) => {
       await configure(directory);
       const command = named('lic serve --reread').split(' ').slice(1);
-      for (const { config } of site.triad.servers) expect((await runLic([...command, '-c', config])).code).toBe(0);
+      for (const { config } of site.triad.servers) expect((await inProcess(...command, '-c', config)).code).toBe(0);
     };
     const passwordFile = join(site.triad.directory, 'password');
     await writeFile(passwordFile, 'wrong-password');
@@ -124,7 +125,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     expect(await site.triad.logs()).not.toContain('wrong-password');
 
     await reread(slapd.config);
-    const checked = await runLic(['serve', '--check', '-c', site.triad.servers[0]!.config]);
+    const checked = await inProcess('serve', '--check', '-c', site.triad.servers[0]!.config);
     expect(checked.stdout).toContain(`${slapdBase} is readable`);
     await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
     await slapd.modify(change('cn=design', 'delete', `member: cn=layout,${slapdBase}`));
