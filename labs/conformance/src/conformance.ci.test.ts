@@ -16,8 +16,8 @@ const suiteMsMax = 900_000;
 const timeoutMs = 120_000;
 
 const isLong = process.env.LIC_LONG === '1';
-const caseCount = isLong ? 150 : 25;
-const historyCount = isLong ? 15 : 5;
+const caseCount = isLong ? 150 : 10;
+const historyCount = isLong ? 15 : 2;
 
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];

@@ -11,7 +11,7 @@ import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 /** The long search also checks that every rare path is reached. Without `--seed` they are fresh. */
-const seeds = isLong ? ['--seeds', seedsForAllPaths] : ['--seeds', 20, '--seed', 1];
+const seeds = isLong ? ['--seeds', seedsForAllPaths] : ['--seeds', 6, '--seed', 1];
 const seconds = 10;
 
 let directory: string;

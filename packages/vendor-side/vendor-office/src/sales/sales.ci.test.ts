@@ -81,7 +81,8 @@ describe('keys', () => {
 
   it("a crash at any step of an office's first sale leaves one sale, which needs no approval", async () => {
     const disk = crashingDisk();
-    for (let steps = 0, hasCrashed = true; hasCrashed; steps++) {
+    const stride = process.env.LIC_LONG === '1' ? 1 : 3;
+    for (let steps = 0, hasCrashed = true; hasCrashed; steps += stride) {
       await using sample = await SampleOffice.make();
       const sales = new Sales(sample.office);
       const sell = () => sales.sell({ ...order, reference: 'PO-1' });

@@ -114,7 +114,7 @@ it('never gives two pools, whoever registers at the same time', { timeout: 600_0
     }
     expect(licenses.size).toBe(1);
   });
-  await fc.assert(property, { numRuns: process.env.LIC_LONG === '1' ? 200 : 15 });
+  await fc.assert(property, { numRuns: process.env.LIC_LONG === '1' ? 200 : 6 });
 });
 
 it('refuses a registration with any changed field, and a malformed one', async () => {

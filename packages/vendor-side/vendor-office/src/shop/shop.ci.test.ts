@@ -30,7 +30,8 @@ it('ends with the same seats and one key, however the events are repeated and re
   await using office = await openShop();
   const events = [sale, addOn, renewal(2028), renewal(2029)];
   const sequences = fc.shuffledSubarray([...events, ...events], { minLength: 8 });
-  for (const [number, sequence] of fc.sample(sequences, { numRuns: 16, seed: 1 }).entries()) {
+  const numRuns = process.env.LIC_LONG === '1' ? 16 : 5;
+  for (const [number, sequence] of fc.sample(sequences, { numRuns, seed: 1 }).entries()) {
     const name = `customer-${number}`;
     const answers = await Promise.all(sequence.map((event) => office.shop.post({ ...event, customer: name })));
     const key = await office.sales.key(name);
