@@ -12,11 +12,14 @@ import { chosenClients, testResults } from './testing/suite-tests.ts';
 const suiteMsMax = 900_000;
 
 const directory = await TemporaryDirectory.make();
-const clients = releasedClients(chosenClients(directory.path)).map(withOwnEtc);
+const isLong = process.env.LIC_LONG === '1';
+/** CI leaves out the clients that it would have to compile, unless `LIC_CLIENT` names one. */
+const isPlayed = (id: string): boolean => isLong || ['javascript', 'python', process.env.LIC_CLIENT].includes(id);
+const clients = releasedClients(chosenClients(directory.path).filter(({ id }) => isPlayed(id))).map(withOwnEtc);
 const scenarios = [
   ...compatibilityScenarios,
   personalKeysScenario({ hasOwnEtc: canOwnEtc(directory.path) }),
-  ...(process.env.LIC_LONG === '1' ? hostedScenarios.filter(({ triad }) => triad === 'hosted') : []),
+  ...(isLong ? hostedScenarios.filter(({ triad }) => triad === 'hosted') : []),
 ];
 let results: readonly Result[] = [];
 

@@ -1,3 +1,4 @@
+// @module-tag long
 import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
 import { previousRelease } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';

@@ -315,7 +315,7 @@ it('does not restart a killed server but prints the command for that, and refuse
   expect(await primary.stop('SIGTERM'), 'SIGTERM hands control over first').toBe(0);
 });
 
-it('resyncs a server with a damaged log after lic repair, without a new process', async () => {
+it('resyncs a server with a damaged log after lic repair, without a new process', { tags: 'long' }, async () => {
   const { file, offset } = await flipBit(directory.at('t', 'primary', 'data', 'log'));
   await using primary = new LicProcess('serve', '-c', directory.at('t', 'primary', 'config.yaml'), '--json');
   await primary.line('"ready"');

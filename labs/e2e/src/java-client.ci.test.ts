@@ -33,7 +33,9 @@ describe.skipIf(missing !== '')(`the Java client${missing && ` (${missing})`}`, 
     await triad.until('the seat is free', ({ grants }) => grants.length === 0, 30_000);
   });
 
-  it("runs its README's program for hosted seats, with a typed key and with one in the variable", async () => {
+  it("runs its README's program for hosted seats, with a typed key and with one in the variable", {
+    tags: 'long',
+  }, async () => {
     await using directory = await TemporaryDirectory.make();
     await using vendor = await HostingVendor.start([{ name: 'compare', version: '12.0', count: 1 }]);
     const key = await vendor.sell('test', '1y');

@@ -120,7 +120,9 @@ describe.skipIf(!isInstalled)(`Prometheus${isInstalled ? '' : ' (needs prometheu
     await untilFound(firing('LicFeaturesEndSoon'));
   });
 
-  it('fires when one server is killed, again when two are, and resolves once they are back', async () => {
+  it('fires when one server is killed, again when two are, and resolves once they are back', {
+    tags: 'long',
+  }, async () => {
     const allIsWell = `sum(lic_quorum) == 3 unless on () ${firing('LicServerDown|LicNoQuorum')}`;
     await untilFound(allIsWell);
     const first = await triad.healthyLeader();

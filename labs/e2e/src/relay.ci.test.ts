@@ -1,3 +1,4 @@
+// @module-tag long
 import type { StatusReport } from '@lic/protocol';
 import { missingForNetworkLab, NetworkLab } from '@lic/support/network-lab';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';

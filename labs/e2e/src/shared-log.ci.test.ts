@@ -70,7 +70,9 @@ describe.skipIf(missing !== undefined)(title, () => {
       ],
     );
 
-  it('neither duplicate nor lose a seat or a usage record, whichever server dies or pauses', async () => {
+  it('neither duplicate nor lose a seat or a usage record, whichever server dies or pauses', {
+    tags: 'long',
+  }, async () => {
     await using cluster = await startLocalCluster({ runtime });
     await using triad = await start(cluster);
     const clients = Array.from({ length: clientCount }, (_, at) => client(triad, `user-${at}`));

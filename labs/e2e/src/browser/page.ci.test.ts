@@ -182,7 +182,9 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   });
 
   // Both tests mostly wait, each with its own browser, so they run concurrently.
-  it.concurrent('learns that its grant has ended if it wakes after the seat was reassigned', async () => {
+  it.concurrent('learns that its grant has ended if it wakes after the seat was reassigned', {
+    tags: 'long',
+  }, async () => {
     const page = await openPage();
     await takeNap(page);
     const isFree = async () => ((await inUse('nap')) === 0 ? true : undefined);

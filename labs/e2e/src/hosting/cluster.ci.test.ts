@@ -1,3 +1,4 @@
+// @module-tag long
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { expect, it } from 'vitest';
 import { BusyCluster } from './busy-cluster.ts';

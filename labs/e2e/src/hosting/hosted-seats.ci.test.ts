@@ -79,7 +79,7 @@ it("two machines share the seat of a shop's subscription, and queue for it, with
   for (const [, name] of metrics.matchAll(/# TYPE (\w+)/g)) expect(page).toContain(`\`${name}\``);
 });
 
-it("the office's demo serves hosted seats", async () => {
+it("the office's demo serves hosted seats", { tags: 'long' }, async () => {
   await using home = await TemporaryDirectory.make();
   await using demo = new LicProcess('office', 'serve', '--demo', '--json');
   const { url, hostedKey } = JSON.parse(await demo.line('"ready"'));

@@ -1,3 +1,4 @@
+// @module-tag long
 // Runs the Java example `CompareService` against real servers.
 import { writeFileSync } from 'node:fs';
 import { createClient } from '@lic/client/node';

@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFileSync, writeFileSync } from 'node:fs';
 import { PostgresStore } from '@lic/office-postgres';
 import { LicProcess } from '@lic/support/lic-process';

@@ -8,7 +8,10 @@ import { Shop } from '@lic/vendor';
 import { expect, it } from 'vitest';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';
 
-it('loses no sale and uses up no place if it is killed again and again', { timeout: 180_000 }, async () => {
+it('loses no sale and uses up no place if it is killed again and again', {
+  tags: 'long',
+  timeout: 180_000,
+}, async () => {
   await using served = await ServedOffice.make();
   const token = await new Shop(served.office).newToken();
   const customers = Array.from({ length: 8 }, (_, number) => `customer-${number}`);

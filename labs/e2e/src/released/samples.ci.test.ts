@@ -33,7 +33,7 @@ describe.each(servedSince('0.0.0'))('what $version has stored', (release) => {
     expect(JSON.parse((await lic('consume', 'render', ...access)).stdout)).toMatchObject({ left: 94 });
   });
 
-  it('recovers a triad from the data of one server', async () => {
+  it('recovers a triad from the data of one server', { tags: 'long' }, async () => {
     await using sample = await unpackSample(release);
     const { status } = await readTriadFacts(sample);
     await unpackLogs(sample.at('triad/primary'));

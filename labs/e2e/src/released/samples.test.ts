@@ -75,9 +75,10 @@ describe.each(sampledReleases)('what $version has stored', (release) => {
   };
 
   // The other servers' directories have the same formats.
+  const otherTags = release === sampledReleases.at(-1) ? ['slow'] : ['slow', 'long'];
   for (const server of serverNames)
     it(`replays to the same state from the log and the snapshots of ${server}`, {
-      tags: server === 'primary' ? 'guarantee' : 'slow',
+      tags: server === 'primary' ? 'guarantee' : otherTags,
     }, async () => {
       await using directory = await TemporaryDirectory.make();
       await cp(sample.at('triad', server), directory.path, { recursive: true });

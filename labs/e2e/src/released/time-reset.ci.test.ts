@@ -1,3 +1,4 @@
+// @module-tag long
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';

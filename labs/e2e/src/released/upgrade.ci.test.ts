@@ -52,6 +52,7 @@ async function raisesIn({ servers }: TriadUnderTest): Promise<readonly number[]>
 
 describePreviousRelease((released) => {
   it('is upgraded server by server, with one rollback, while clients of both versions work', {
+    tags: 'long',
     timeout: 120_000,
   }, async () => {
     await using triad = await TriadUnderTest.start(features, ['failback=sticky'], 'tcp', {}, released().lic);

@@ -98,7 +98,10 @@ it('replaces a dead server with the line of the first set-up, once the vendor an
   expect(rekeyed.lines.join()).not.toContain('update this "servers" entry');
 });
 
-it('grows a single server into a triad with all its data, once that server has stopped', async () => {
+it('grows a single server into a triad with all its data, once that server has stopped', {
+  tags: 'long',
+  timeout: 300_000,
+}, async () => {
   await using single = new LicProcess(...line(1, [1]));
   await single.line(ready);
   const secret = ['--token-file', site.at('lic1/admin.secret')];
@@ -124,4 +127,4 @@ it('grows a single server into a triad with all its data, once that server has s
   expect(record).toContain('policy');
   expect((await ask(3, 'report', '--acts', ...secret)).stdout).toContain('policy');
   expect(await ask(3, 'report', 'verify', ...secret)).toMatchObject({ code: 0 });
-}, 300_000);
+});

@@ -202,7 +202,7 @@ it('gives a server without a network the license of a new key', async () => {
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 });
 
-it('waits for a clerk while the old license is valid, and then grants under both', async () => {
+it('waits for a clerk while the old license is valid, and then grants under both', { tags: 'long' }, async () => {
   await vendor.serve();
   await using old = new LicProcess(...line(await vendor.sell('old'), 1, [1]));
   await old.line(ready);

@@ -161,6 +161,7 @@ describe.skipIf(needsChromium !== '')(`sign-in${needsChromium}`, () => {
 
   it.skipIf(needsGlewlwyd !== '')(
     `works with glewlwyd, after the servers have reread their configuration${needsGlewlwyd}`,
+    { tags: 'long' },
     async () => {
       const loginRedirect = `http://127.0.0.1:${await freeBasePort()}/callback`;
       await using glewlwyd = await startGlewlwyd([site.urlOf(1), loginRedirect], ['otto', 'hanna', 'vera']);

@@ -1,3 +1,4 @@
+// @module-tag long
 import { join } from 'node:path';
 import { sh } from '@lic/support/shell';
 import { it } from 'vitest';

@@ -26,7 +26,7 @@ describe('at peak load clients keep their seats, and the leader changes only at 
     expect(await outcomeOf({ ...load, faults: [kill] })).toMatchObject({ broken: undefined, elections: 2 });
   });
 
-  it('when all servers restart', async () => {
+  it('when all servers restart', { tags: 'long' }, async () => {
     expect(await outcomeOf({ ...load, faults: [restart] })).toMatchObject({ broken: undefined, elections: 2 });
   });
 

@@ -65,6 +65,18 @@ it("issues a service's key once, lists it, and keeps it when leavers are removed
   expect((await user('list')).stdout).toMatch(/^web +service /m);
 });
 
+it('refuses a personal key for a whole machine, for a set-up and for a sign-in', async () => {
+  await user('add', 'ann', '-o', at('key'));
+  const [key = ''] = await keysIn('key');
+  const refusals = await Promise.all([
+    // No service has this URL, so a missing refusal can't write into the machine's directory.
+    runLic(['activate', `${vendor.officeUrl}/none`, key, '--machine']),
+    runLic(['setup', vendor.officeUrl, key, '--dir', at('lic1')]),
+    runLic(['login', '--activation', vendor.officeUrl], { ACME_LICENSE_KEY: key }),
+  ]);
+  for (const { stderr } of refusals) expect(stderr).toContain('a personal key');
+});
+
 it('issues a key, and lets the helpdesk remove it and see what remains', async () => {
   expect(await user('add', 'ann', '--expires', '90d')).toMatchObject({ code: 0, stdout: containing('lic-user-') });
   expect(await user('add', 'ann', '-o', at('key'))).toMatchObject({ code: 1, stderr: containing('--replace') });
