@@ -34,8 +34,8 @@ export class Site implements AsyncDisposable {
    * The site of `lic triad --demo`. `triad.token` signs in as the administrator olga. The small site has the same
    * features and cases, and its holders keep their seats.
    */
-  static demo(size: 'small' | 'full' = 'small'): Promise<Site> {
-    return Site.#withBrowser(() => TriadUnderTest.startDemo(size, ['failback=sticky']));
+  static demo(size: 'small' | 'full' = 'small', settings: readonly string[] = []): Promise<Site> {
+    return Site.#withBrowser(() => TriadUnderTest.startDemo(size, ['failback=sticky', ...settings]));
   }
 
   static async #withBrowser(start: () => Promise<TriadUnderTest>): Promise<Site> {

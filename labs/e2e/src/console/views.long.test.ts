@@ -16,7 +16,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
   let site: Site;
   let token: string;
   beforeAll(async () => {
-    site = await Site.demo();
+    site = await Site.demo('small', ['origins=["http://lic.test"]']);
     token = site.triad.token;
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
@@ -129,7 +129,7 @@ describe.skipIf(needsChromium !== '')(`the views of the console${needsChromium}`
     await keyboard.press('Escape');
     expect(await textOf(focused)).toBe('Remove');
     await keyboard.press('Enter');
-    await tab.page.getByRole('dialog').waitFor();
+    await tab.previewed();
     await keyboard.press('Enter');
     await tab.card('Holders').getByText('No matches.').waitFor();
   });
