@@ -11,8 +11,10 @@ import { succeeds } from './clerk.ts';
 /** The contents of an office's journals and documents, by their paths. */
 function filesOf(office: string): Record<string, string> {
   const kept = /^(?:journal|catalog|licenses|statements|shop|office\.secret\.id|\.lic.(?:registrations|restores.cust))/;
+  // These concern only git. A copy is a new repository, from which no document was removed.
+  const forGit = /(?:\.gitattributes|^journals.removed\.jsonl)$/;
   const names = readdirSync(office, { recursive: true, encoding: 'utf8' }).filter(
-    (name) => kept.test(name) && !name.endsWith('.gitattributes') && statSync(join(office, name)).isFile(),
+    (name) => kept.test(name) && !forGit.test(name) && statSync(join(office, name)).isFile(),
   );
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(office, name), 'latin1')]));
 }
