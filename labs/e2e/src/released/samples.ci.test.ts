@@ -66,7 +66,11 @@ describe.each(servedSince('0.0.0'))('what $version has stored', (release) => {
     await using triad = await TriadUnderTest.reopen(sample.path, 'tls');
     await triad.healthyLeader();
     const { grants, licenseHash } = await triad.status();
-    expect({ grants, licenseHash }).toMatchObject({ grants: status.grants, licenseHash: status.licenseHash });
+    expect(licenseHash).toBe(status.licenseHash);
+    // A restore accepts today's date, which ends the lingering seats and borrows whose time has passed.
+    const now = new Date().toISOString();
+    const isUnexpired = ({ until }: { readonly until?: string }) => until === undefined || until > now;
+    expect(grants.filter(isUnexpired)).toMatchObject(status.grants.filter(isUnexpired));
     const access = ['--servers', triad.addresses('tls').join(), '--vendor-key', vendorKey, '--json'];
     const as = async (name: string, ...args: readonly string[]): Promise<unknown> =>
       JSON.parse((await lic(...args, ...access, '--token-file', sample.at(`${name}.secret`))).stdout);
