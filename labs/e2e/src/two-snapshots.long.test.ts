@@ -3,6 +3,7 @@ import { cp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 
 const features = [{ name: 'compare', version: '12.0', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } }];
@@ -45,9 +46,12 @@ it('the third server is continued from if it starts first, and keeps its data if
   await triad.until('the restored servers have a leader', ({ quorum }) => quorum);
   triad.startServer(good);
   await triad.until('the third server is fenced', ({ servers }) => servers[2]?.state === 'fenced');
-  const { stdout } = await lic('status');
+  const stdout = await until('the restored servers close checkouts', async () => {
+    const status = await lic('status');
+    return status.stdout.includes('(CHECKOUTS_CLOSED)') && status.stdout;
+  });
   expect(stdout).toContain(`To keep the data of ${good}:\n    1. Run \`lic recover ${good}\`.`);
-  expect(stdout.match(/\([A-Z_]+\)$/gm)).toEqual(['(TWO_HISTORIES)']);
+  expect(stdout.match(/\([A-Z_]+\)$/gm)).toEqual(['(TWO_HISTORIES)', '(CHECKOUTS_CLOSED)']);
   expect(await lic('recover', good, '--yes')).toMatchObject({ code: 0 });
   await triad.until('the borrow is back', ({ quorum, pools }) => quorum && pools[0]?.inUse === 2);
   expect(await borrowed()).toBe(2);
