@@ -587,7 +587,7 @@ describe('a waiter', () => {
     expect(queue()).toEqual(['ann 1 waiting']);
   });
 
-  it("is denied if it exceeds its limit by itself, although it shows a booking's key", () => {
+  it("is denied if it exceeds its limit by itself, although it presents a booking's key", () => {
     const { ask } = siteWith([eachUser(2)]);
     expect(ask('ann', { ...wait, booking, count: 3 })).toBe('MAX_REACHED');
   });
